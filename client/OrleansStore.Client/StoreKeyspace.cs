@@ -13,6 +13,9 @@ public sealed record StoreKeyspace(string Name, long Id, int Buckets, string? Pr
     /// <summary>The name of the keyspace that every store has from the beginning.</summary>
     public const string DefaultName = "default";
 
+    /// <summary>How many of its <see cref="Buckets"/> a growing keyspace uses; null for a keyspace that was created with a count.</summary>
+    public int? BucketsInUse { get; init; }
+
     /// <summary>Whether <see cref="Primary"/> moves to the datacenter that most requests come from.</summary>
     public bool FollowsCallers { get; init; }
 

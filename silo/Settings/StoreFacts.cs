@@ -19,6 +19,9 @@ namespace OrleansStore.Silo.Settings;
 internal sealed record StoreFacts(
     string DataDirectory, int? BucketCount, string? Primary, PeerSecurityOptions Security, string? Postgres, StorageOptions Storage, SiloOptions Buckets)
 {
+    /// <summary>Whether the default keyspace of a new store grows.</summary>
+    public bool AutomaticBuckets { get; init; }
+
     /// <summary>The settings of access control.</summary>
     public AccessControlOptions Access { get; init; } = new();
 

@@ -44,6 +44,9 @@ public sealed record WatchRequest
     /// <summary>Controls the progress events of a watch of one bucket. Without <see cref="FromRevision"/>, it starts after the leader's revision.</summary>
     internal WatchProgress? Progress { get; init; }
 
+    /// <summary>Whether the keys are spread by their hashes, so that the watch needs both halves of each split even if it begins in one bucket.</summary>
+    internal bool FollowsAllBuckets { get; init; }
+
     /// <summary>Watches one key.</summary>
     /// <exception cref="ArgumentException">The key is the default value.</exception>
     public static WatchRequest ForKey(StoreKey key) => new(KeyRange.Of(key), key.Bytes);

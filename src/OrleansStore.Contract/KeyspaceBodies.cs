@@ -1,7 +1,7 @@
 namespace OrleansStore.Contract;
 
 /// <summary>The settings of a keyspace. A missing member keeps its value. Null resets a member, except <c>buckets</c> and <c>primary</c>.</summary>
-/// <param name="Buckets">How many buckets a new keyspace gets.</param>
+/// <param name="Buckets">How many buckets a new keyspace gets. Without it, the keyspace has 64 and uses as many as it needs.</param>
 /// <param name="Primary">The datacenter that should lead the buckets, or <c>ring</c>, <c>here</c> or <c>follow-callers</c>.</param>
 /// <param name="Name">Must be the name in the path. It is accepted so that a response can be edited and sent back.</param>
 /// <param name="Id">Marks a response that is sent back. An unchanged <c>primary</c> then has no effect.</param>
@@ -16,10 +16,11 @@ namespace OrleansStore.Contract;
 /// <param name="Leases">A member of the response, which is ignored.</param>
 /// <param name="Sessions">A member of the response, which is ignored.</param>
 /// <param name="Watches">A member of the response, which is ignored.</param>
+/// <param name="BucketsInUse">How many of its 64 buckets a new growing keyspace uses at first. It is ignored for an existing keyspace.</param>
 internal sealed record KeyspaceBody(
     int? Buckets = null, string? Primary = null, string? Name = null, long? Id = null, bool? FollowsCallers = null, string? State = null,
     int? SplittingTo = null, long? Bytes = null, long? Records = null, long? Files = null, long? FileBytes = null, long? Locks = null, long? Leases = null,
-    long? Sessions = null, long? Watches = null)
+    long? Sessions = null, long? Watches = null, int? BucketsInUse = null)
 {
     private const int MaxNames = 64;
 
@@ -147,13 +148,14 @@ internal sealed record KeyspaceBody(
 /// <param name="Leases">With <c>usage=true</c>: how many leases it has, if any.</param>
 /// <param name="Sessions">With <c>usage=true</c>: how many write sessions its buckets hold, if any.</param>
 /// <param name="Watches">With <c>usage=true</c>: how many watches it has at this silo, if any.</param>
+/// <param name="BucketsInUse">For a growing keyspace: how many of its buckets it uses.</param>
 internal sealed record KeyspaceAnswer(
     string Name, uint Id, int Buckets, string Primary, string State, bool FollowsCallers = false, IReadOnlyList<string>? Synchronous = null,
     IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
     long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null, int? FileCopies = null,
     int? InlineBytes = null, bool? Compression = null, long? QuotaFileBytes = null, long? Files = null, long? FileBytes = null,
     long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null, string? Reads = null, long? Locks = null, long? Leases = null,
-    long? Sessions = null, long? Watches = null)
+    long? Sessions = null, long? Watches = null, int? BucketsInUse = null)
 {
     public const string Ring = "ring";
     public const string Deleting = "deleting";
@@ -188,8 +190,10 @@ internal sealed record KeyspaceAnswer(
 /// <param name="MaxBuckets">The number of buckets up to which it doubles by itself.</param>
 /// <param name="SplitBytes">The size of a bucket at which it does so. It is omitted if automatic splitting is off.</param>
 /// <param name="WaitsFor">The reason why the running doubling waits, if one is known.</param>
+/// <param name="GrowthBytes">While a growing keyspace uses fewer than 64 buckets: the size of a bucket at which it doubles.</param>
 internal sealed record SplitAnswer(
-    string Keyspace, int Buckets, int WantedBuckets, int SplitBuckets, int MaxBuckets, long? SplitBytes = null, string? WaitsFor = null);
+    string Keyspace, int Buckets, int WantedBuckets, int SplitBuckets, int MaxBuckets, long? SplitBytes = null, string? WaitsFor = null,
+    long? GrowthBytes = null);
 
 /// <summary>All keyspaces.</summary>
 /// <param name="Keyspaces">The keyspaces, including the default one.</param>

@@ -38,6 +38,12 @@ public sealed class DatacenterOptions
     public int? BucketCount { get; init; }
 
     /// <summary>
+    /// Whether the default keyspace of a new store grows: it behaves like one of 64 buckets, starts with one, and doubles by itself. It excludes
+    /// <see cref="BucketCount"/>. An existing store that was created without it is refused.
+    /// </summary>
+    public bool AutomaticBuckets { get; init; }
+
+    /// <summary>
     /// The primary datacenter for all buckets of a new store. Null lets the ring decide, or keeps the setting of an existing store. An existing store with a
     /// different primary is refused. Without a primary, the leaders follow a sustained load, unless this is <c>ring</c>.
     /// </summary>
@@ -99,6 +105,7 @@ public sealed class DatacenterOptions
         errors.Require(
             BucketCount is not { } count || Placement.BucketCount.TryCreate(count, out _),
             $"The bucket count {BucketCount} must be a power of two in [{Placement.BucketCount.Min}, {Placement.BucketCount.Max}].");
+        errors.Require(!AutomaticBuckets || BucketCount is null, $"The buckets cannot be automatic and have the count {BucketCount}.");
         errors.Require(Join is null || TopologyText.Read(Join) is not null,
             $"The join text is invalid or incomplete. Copy all of the text that `ostore datacenter add` printed.");
 

@@ -341,7 +341,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         {
             Datacenters = [.. datacenters],
             ReplicationFactor = options.ReplicationFactor,
-            BucketCount = options.BucketCount ?? stored?.Topology.BucketCount.Value ?? Placement.BucketCount.Default.Value,
+            BucketCount = options.BucketCount ?? (options.AutomaticBuckets ? null : stored?.Topology.BucketCount.Value) ?? Placement.BucketCount.Default.Value,
+            DefaultGrows = options.AutomaticBuckets || (options.BucketCount is null && stored is { Topology.DefaultGrows: true }),
             PrimaryDatacenter = datacenters.SingleOrDefault(datacenter => datacenter.Name == primary)?.Id ?? DatacenterId.None,
         });
     }
@@ -368,10 +369,12 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
                 $"{options.Datacenter}.");
         }
 
-        return options.BucketCount is { } count && count != known.BucketCount.Value
+        var (created, setting) = (PeerIdentity.BucketCountOf(known), options.AutomaticBuckets ? PeerIdentity.AutomaticBuckets : options.BucketCount);
+        return setting is { } count && count != created
             ? throw new StoreException(
                 ErrorCode.IdentityMismatch,
-                $"The bucket count was fixed when the store was created: it has {known.BucketCount}, but the settings specify {count}.")
+                $"The bucket count was fixed when the store was created: it has {PeerIdentity.DescribeBuckets(created)}, " +
+                $"but the settings specify {PeerIdentity.DescribeBuckets(count)}.")
             : known;
     }
 

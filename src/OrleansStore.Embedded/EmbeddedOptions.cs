@@ -40,6 +40,12 @@ public sealed class EmbeddedOptions
     public int? BucketCount { get; init; }
 
     /// <summary>
+    /// Whether the default keyspace of a new store grows: it behaves like one of 64 buckets, starts with one, and doubles by itself. It excludes
+    /// <see cref="BucketCount"/>. An existing store that was created without it is refused.
+    /// </summary>
+    public bool AutomaticBuckets { get; init; }
+
+    /// <summary>
     /// The primary datacenter for all buckets of a new store. Null lets the ring decide, or keeps the setting of an existing store. An existing store with a
     /// different primary is refused.
     /// </summary>
@@ -93,6 +99,7 @@ public sealed class EmbeddedOptions
         DataDirectory = DataDirectory,
         Postgres = Postgres,
         BucketCount = BucketCount,
+        AutomaticBuckets = AutomaticBuckets,
         Primary = Primary,
         Join = Join,
         Security = Security,

@@ -7,7 +7,7 @@ namespace OrleansStore.Placement;
 /// <param name="Name">
 /// 1 to <see cref="MaxNameLength"/> ASCII letters, digits, <c>-</c> and <c>_</c>, first a letter or digit. Upper and lower case differ.
 /// </param>
-/// <param name="BucketCount">The number of buckets at its creation. With one bucket, all keys share a single order of changes.</param>
+/// <param name="BucketCount">The number of buckets at its creation. With one bucket, all keys share one order of changes, unless it grows.</param>
 public sealed record Keyspace(KeyspaceId Id, string Name, BucketCount BucketCount)
 {
     /// <summary>The most characters a name may have.</summary>

@@ -32,21 +32,24 @@ public sealed class PlacementMap
     // The buckets of this map's keyspace that are known to have split in the open doubling.
     private ImmutableSortedSet<uint> _split = [];
 
+    private PlacementMap? _slots;
+
     private PlacementMap(Topology topology)
     {
         Topology = topology;
         ReplicasPerBucket = topology.Goal.ReplicasPerBucket;
-        (FoundingCount, BucketCount) = (topology.BucketCount, topology.CountOf(Keyspace));
+        (FoundingCount, BucketCount, Grows) = (topology.FoundingCountOf(Keyspace), topology.CountOf(Keyspace), topology.DefaultGrows);
         var active = topology.Keyspaces.Where(static keyspace => keyspace.State == KeyspaceState.Active).ToArray();
         var places = Replay(topology, [.. active.Select(static keyspace => keyspace.FoundingGoal)]);
         _datacenters = places[topology.PastGoals.Length].Datacenters;
         _founders = places[0].Datacenters;
         foreach (var keyspace in active)
         {
-            _keyspaces.Add(keyspace.Id, new KeyspacePlacement(keyspace, places[topology.PastGoals.Length], places[keyspace.FoundingGoal]));
+            var plan = topology.SplitPlanOf(keyspace.Id);
+            _keyspaces.Add(keyspace.Id, new KeyspacePlacement(keyspace, plan, places[topology.PastGoals.Length], places[keyspace.FoundingGoal]));
         }
 
-        var founded = active.Select(static keyspace => (keyspace.Id, keyspace.BucketCount)).Prepend((Id: Keyspace, topology.BucketCount)).ToList();
+        var founded = active.Select(static keyspace => (keyspace.Id, keyspace.BucketCount)).Prepend((Id: Keyspace, BucketCount: FoundingCount)).ToList();
         _counts = founded.ToDictionary(static each => each.Id, each => (each.BucketCount, topology.SplitPlanOf(each.Id)));
         AllBuckets = [.. founded.SelectMany(each => ListBuckets(each.Id, CountWithChildren(each.Id)))];
         foreach (var bucket in topology.HasSilos ? AllBuckets : [])
@@ -60,7 +63,7 @@ public sealed class PlacementMap
         (Topology, ReplicasPerBucket, _datacenters, _founders, _keyspaces, AllBuckets) =
             (whole.Topology, whole.ReplicasPerBucket, whole._datacenters, whole._founders, whole._keyspaces, whole.AllBuckets);
         (Keyspace, FoundingCount, _silos, _counts) = (keyspace.Id, keyspace.BucketCount, whole._silos, whole._counts);
-        BucketCount = new BucketCount(FoundingCount.Value << _counts[Keyspace].Plan.Done);
+        (BucketCount, Grows) = (new BucketCount(FoundingCount.Value << _counts[Keyspace].Plan.Done), _counts[Keyspace].Plan.Grows);
     }
 
     /// <summary>The topology this map is a function of.</summary>
@@ -78,13 +81,25 @@ public sealed class PlacementMap
     public KeyspaceId Keyspace { get; }
 
     /// <summary>How many buckets that keyspace has after its completed doublings.</summary>
-    public BucketCount BucketCount { get; }
+    public BucketCount BucketCount { get; private set; }
 
     /// <summary>The buckets of all active keyspaces, in ascending order, with the children that an open doubling may not have created yet.</summary>
     public ImmutableArray<BucketId> AllBuckets { get; }
 
     /// <summary>How many buckets <see cref="Keyspace"/> was created with.</summary>
     internal BucketCount FoundingCount { get; }
+
+    /// <inheritdoc cref="SplitPlan.Grows"/>
+    internal bool Grows { get; }
+
+    /// <summary>Whether <see cref="Keyspace"/> has one bucket for ever, so that the changes of all its keys have one order.</summary>
+    internal bool HasOneOrder => FoundingCount.Value == 1 && !Grows;
+
+    /// <summary>
+    /// The buckets that <see cref="Keyspace"/> promises to its callers: one for each slot if it grows and uses fewer, and otherwise this map. Requests are
+    /// accepted and refused by it, so that no doubling takes anything away. It cannot route them.
+    /// </summary>
+    internal PlacementMap Slots => Grows && BucketCount.Value < SplitPlan.Slots ? _slots ??= CreateSlots() : this;
 
     /// <summary>The buckets that divide the keys of <see cref="Keyspace"/> among them, as far as this map knows, in ascending order.</summary>
     internal IEnumerable<BucketId> Buckets =>
@@ -253,17 +268,23 @@ public sealed class PlacementMap
 
     private ReadOnlySpan<DatacenterId> Slice(ImmutableArray<DatacenterId> datacenters, BucketId bucket, int count)
     {
-        var number = bucket.Number;
-        if (bucket.Keyspace != KeyspaceId.Default || (number >= Topology.BucketCount.Value && Contains(bucket)))
+        if (bucket.SplitGeneration != 0 || (bucket.Keyspace == KeyspaceId.Default && bucket.Number >= Topology.BucketCount.Value && !Contains(bucket)))
         {
-            // A child is placed like its ancestor. If the keyspace is gone, this is a harmless result for its last replicas and messages.
-            number %= (uint)Topology.BucketCount.Value;
+            throw new ArgumentOutOfRangeException(nameof(bucket), bucket, $"The store has buckets 0 to {CountWithChildren(KeyspaceId.Default) - 1}.");
         }
 
-        return bucket.SplitGeneration == 0 && number < (uint)Topology.BucketCount.Value
-            ? datacenters.AsSpan().Slice((int)number * count, count)
-            : throw new ArgumentOutOfRangeException(
-                nameof(bucket), bucket, $"The store has buckets 0 to {CountWithChildren(KeyspaceId.Default) - 1}.");
+        // A bucket has the place of its lowest hash, or that of its parent in an open doubling. If its keyspace is gone, this is a harmless result for its
+        // last replicas and messages.
+        var (founding, plan) = _counts[KeyspaceId.Default];
+        var place = new HashRange(bucket.Number % (uint)(founding.Value << plan.Done), founding.Log2, plan.Done).PlaceAmong(Topology.BucketCount);
+        return datacenters.AsSpan().Slice(place * count, count);
+    }
+
+    private PlacementMap CreateSlots()
+    {
+        var view = (PlacementMap)MemberwiseClone();
+        (view.BucketCount, view._split) = (new BucketCount(SplitPlan.Slots), []);
+        return view;
     }
 
     private SiloId[] ToSilos(BucketId bucket, ReadOnlySpan<DatacenterId> datacenters) => Array.ConvertAll(datacenters.ToArray(), each => SiloOf(bucket, each));

@@ -125,8 +125,13 @@ public sealed partial class Topology
     internal SplitPlan SplitPlanOf(KeyspaceId keyspace) => KeyspaceSet.Splits.GetValueOrDefault(keyspace);
 
     /// <summary>Returns the number of buckets of an existing keyspace after its completed doublings.</summary>
-    internal BucketCount CountOf(KeyspaceId keyspace) =>
-        new((Keyspaces.FirstOrDefault(each => each.Id == keyspace)?.BucketCount ?? BucketCount).Value << SplitPlanOf(keyspace).Done);
+    internal BucketCount CountOf(KeyspaceId keyspace) => new(FoundingCountOf(keyspace).Value << SplitPlanOf(keyspace).Done);
+
+    /// <summary>Returns the number of buckets that an existing keyspace was created with.</summary>
+    internal BucketCount FoundingCountOf(KeyspaceId keyspace) => KeyspaceSet.FoundingCountOf(keyspace, BucketCount) ?? BucketCount;
+
+    /// <summary>Whether a keyspace has one bucket for ever, so that the changes of all its keys have one order.</summary>
+    internal bool HasOneOrder(KeyspaceId keyspace) => FoundingCountOf(keyspace).Value == 1 && !SplitPlanOf(keyspace).Grows;
 
     /// <summary>Changes a plan in a topology that has not been proposed yet, and keeps its epoch. The result needs feature level 4.</summary>
     /// <exception cref="ArgumentException">The store would have too many buckets.</exception>

@@ -53,7 +53,7 @@ public sealed partial class Topology : IEquatable<Topology>
     /// </summary>
     public bool HasChanged => !PastGoals.IsEmpty;
 
-    /// <summary>How many buckets the default keyspace was created with.</summary>
+    /// <summary>The number of places on the ring. The default keyspace was created with as many buckets, unless it grows from one.</summary>
     public BucketCount BucketCount { get; }
 
     /// <summary>The highest datacenter number ever given in this store. The next datacenter gets a higher one.</summary>
@@ -88,6 +88,9 @@ public sealed partial class Topology : IEquatable<Topology>
 
     internal SiloTable SiloTable { get; }
 
+    /// <inheritdoc cref="TopologyDraft.DefaultGrows"/>
+    internal bool DefaultGrows => SplitPlanOf(KeyspaceId.Default).Grows;
+
     /// <summary>Validates a draft.</summary>
     /// <returns>One sentence with values for each rule that is broken; empty if <see cref="Create"/> accepts the draft.</returns>
     public static ImmutableArray<string> Validate(TopologyDraft draft)
@@ -102,9 +105,9 @@ public sealed partial class Topology : IEquatable<Topology>
     {
         ThrowIfAny(Validate(draft), nameof(draft));
         var datacenters = Sort(draft);
+        var keyspaces = KeyspaceSet.Empty.WithPlan(KeyspaceId.Default, new SplitPlan { Grows = draft.DefaultGrows });
         return new Topology(
-            Epoch.None.Next, new BucketCount(draft.BucketCount), datacenters[^1].Id, datacenters, GoalOf(draft, datacenters), [], KeyspaceSet.Empty,
-            AccessMode.Off,
+            Epoch.None.Next, new BucketCount(draft.BucketCount), datacenters[^1].Id, datacenters, GoalOf(draft, datacenters), [], keyspaces, AccessMode.Off,
             SiloTable.Empty);
     }
 

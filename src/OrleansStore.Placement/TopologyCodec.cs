@@ -37,6 +37,7 @@ namespace OrleansStore.Placement;
 ///             12  silos that last shared the votes on keyspaces, from feature level 5 on, each: number (2)
 ///             13  policy of the default keyspace, from feature level 5 on: the rules as in sections 4 and 8, epoch of the change (8)
 ///             14  versioned directories, from feature level 5 on: see <see cref="VersionRulesCodec"/>
+///             15  flags of the splits, from feature level 8 on: as SplitPlanCodec draws it
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -68,6 +69,7 @@ internal static class TopologyCodec
     private const ushort CountedSection = 12;
     private const ushort DefaultPolicySection = 13;
     private const ushort VersionSection = 14;
+    private const ushort SplitFlagSection = 15;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -278,7 +280,7 @@ internal static class TopologyCodec
         [
             draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles,
             !keyspaces.Restores.IsEmpty, topology.HasSilos, !keyspaces.Splits.IsEmpty, !topology.SiloTable.Counted.IsEmpty, keyspaces.Default is not null,
-            keyspaces.ListVersioned().Any(),
+            keyspaces.ListVersioned().Any(), SplitPlanCodec.HasFlags(keyspaces),
         ];
         writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
@@ -337,6 +339,7 @@ internal static class TopologyCodec
         WriteSection(writer, CountedSection, !topology.SiloTable.Counted.IsEmpty, () => SiloTableCodec.WriteCounted(writer, topology.SiloTable));
         WriteSection(writer, DefaultPolicySection, keyspaces.Default is not null, () => PolicyCodec.WriteDefault(writer, keyspaces.Default!.Value));
         WriteSection(writer, VersionSection, keyspaces.ListVersioned().Any(), () => VersionRulesCodec.Write(writer, keyspaces));
+        WriteSection(writer, SplitFlagSection, SplitPlanCodec.HasFlags(keyspaces), () => SplitPlanCodec.WriteFlags(writer, keyspaces));
     }
 
     private static void WriteSection(BinaryWriter writer, ushort kind, bool isNeeded, Action writeContent)
@@ -390,7 +393,7 @@ internal static class TopologyCodec
             }
 
             if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection or RestoreSection or SplitSection or DefaultPolicySection
-                or VersionSection)
+                or VersionSection or SplitFlagSection)
             {
                 keyspaces = kind switch
                 {
@@ -398,6 +401,7 @@ internal static class TopologyCodec
                     PolicySection => PolicyCodec.Read(reader, length, keyspaces),
                     FilePolicySection => FilePolicyCodec.Read(reader, length, keyspaces),
                     SplitSection => SplitPlanCodec.Read(reader, keyspaces),
+                    SplitFlagSection => SplitPlanCodec.ReadFlags(reader, length, keyspaces),
                     DefaultPolicySection => keyspaces with { Default = PolicyCodec.ReadDefault(reader) },
                     VersionSection => VersionRulesCodec.Read(reader, keyspaces),
                     RestoreSection => RestoreCodec.Read(reader, length, keyspaces),

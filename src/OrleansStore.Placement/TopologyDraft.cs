@@ -19,6 +19,9 @@ public sealed record TopologyDraft
     /// </summary>
     public int BucketCount { get; init; } = Placement.BucketCount.Default.Value;
 
+    /// <summary>Whether the default keyspace starts with one bucket and grows. Fixed when the store is created.</summary>
+    internal bool DefaultGrows { get; init; }
+
     /// <summary>The datacenter that is to be primary of every bucket; <see cref="DatacenterId.None"/>: the ring spreads the primaries by weight.</summary>
     public DatacenterId PrimaryDatacenter { get; init; }
 

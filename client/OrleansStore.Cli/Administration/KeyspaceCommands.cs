@@ -19,7 +19,13 @@ internal sealed class KeyspaceCommands : CommandGroup
 
     private readonly Argument<string?> _listed = new("name") { Description = "Show only this keyspace.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<int?> _buckets = NewOption.Number<int>(
-        "--buckets", "N", "The initial number of buckets, a power of two. With 1, all writes have a single order, and it never splits. Default: 64.");
+        "--buckets",
+        "N",
+        "The initial number of buckets, a power of two. With 1, all writes have a single order, and it never splits. "
+            + "Default: it has 64, and uses as many as it needs.");
+
+    private readonly Option<int?> _bucketsInUse = NewOption.Number<int>(
+        "--buckets-in-use", "N", "How many of its 64 buckets a new keyspace uses at first, a power of two. Default: 1.");
 
     private readonly Option<string?> _primary = NewOption.Text(
         "--primary",
@@ -46,7 +52,7 @@ internal sealed class KeyspaceCommands : CommandGroup
         Add(
             "create",
             "Creates a keyspace, or applies the given options if it already exists.",
-            [_name, _buckets, _primary, .. _policy.All],
+            [_name, _buckets, _bucketsInUse, _primary, .. _policy.All],
             (session, arguments, token) => SaveAsync(session, arguments, mustExist: false, token),
             "ostore keyspace create orders --buckets 16",
             "ostore keyspace create sessions --default-ttl 30m --quota-bytes 2GiB --primary follow-callers");
@@ -94,7 +100,14 @@ internal sealed class KeyspaceCommands : CommandGroup
             throw new UsageException("There is nothing to change. Give --primary or a policy option; see `ostore keyspace set --help`.");
         }
 
-        var options = new KeyspaceOptions { Buckets = arguments.GetValue(_buckets), Primary = primary, Policy = policy, MustExist = mustExist };
+        var options = new KeyspaceOptions
+        {
+            Buckets = arguments.GetValue(_buckets),
+            BucketsInUse = arguments.GetValue(_bucketsInUse),
+            Primary = primary,
+            Policy = policy,
+            MustExist = mustExist,
+        };
         try
         {
             var exit = Write(session, [await session.Connection.CreateKeyspaceAsync(name, options, cancellationToken)]);
@@ -146,7 +159,8 @@ internal sealed class KeyspaceCommands : CommandGroup
             string[] usage = [$"{keyspace.Usage?.Records}", $"{keyspace.Usage?.Bytes}", $"{keyspace.Usage?.Files}", $"{keyspace.Usage?.FileBytes}"];
             table.Add(
             [
-                keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers),
+                keyspace.Name, keyspace.BucketsInUse < keyspace.Buckets ? $"{keyspace.BucketsInUse} of {keyspace.Buckets}" : $"{keyspace.Buckets}",
+                KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers),
                 $"{StateOf(keyspace)}{(keyspace.SplittingTo is { } wanted ? $", splitting into {wanted}" : "")}", .. usage[..usageColumns], $"{keyspace.Policy}"
             ]);
         }
@@ -161,6 +175,11 @@ internal sealed class KeyspaceCommands : CommandGroup
         json.WriteString("name"u8, keyspace.Name);
         json.WriteNumber("id"u8, keyspace.Id);
         json.WriteNumber("buckets"u8, keyspace.Buckets);
+        if (keyspace.BucketsInUse is { } inUse)
+        {
+            json.WriteNumber("bucketsInUse"u8, inUse);
+        }
+
         json.WriteString("primary"u8, keyspace.Primary ?? "ring");
         json.WriteString("state"u8, StateOf(keyspace));
         if (keyspace.FollowsCallers)

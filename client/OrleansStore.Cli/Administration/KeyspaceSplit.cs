@@ -20,9 +20,13 @@ internal sealed class KeyspaceSplit
 
     public IEnumerable<Option> Options => [_buckets, _wait, _dryRun];
 
-    public static string DescribeSettings(SplitAnswer split) => split.SplitBytes is { } bytes
-        ? $"It doubles by itself when most buckets exceed {ByteText.Of(bytes)}, up to {split.MaxBuckets} buckets."
-        : "Automatic splitting is off.";
+    public static string DescribeSettings(SplitAnswer split) => split switch
+    {
+        { GrowthBytes: { } bytes } =>
+            $"It doubles by itself when most buckets are busy or exceed {ByteText.Of(bytes)}, until it uses {Math.Min(split.MaxBuckets, 64)} buckets.",
+        { SplitBytes: { } bytes } => $"It doubles by itself when most buckets exceed {ByteText.Of(bytes)}, up to {split.MaxBuckets} buckets.",
+        _ => "Automatic splitting is off.",
+    };
 
     public async Task<ExitCode> RunAsync(CliSession session, string name, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -43,7 +47,7 @@ internal sealed class KeyspaceSplit
     }
 
     private static string DescribeProgress(SplitAnswer split) => split.Buckets == split.WantedBuckets
-        ? $"{split.Keyspace} has {split.Buckets} {(split.Buckets == 1 ? "bucket" : "buckets")}."
+        ? $"{split.Keyspace} {(split.GrowthBytes is null ? "has" : "uses")} {split.Buckets} {(split.Buckets == 1 ? "bucket" : "buckets")}."
         : $"{split.Keyspace} is splitting, and has {split.Buckets + split.SplitBuckets} of {split.WantedBuckets} buckets. {split.WaitsFor}".TrimEnd();
 
     private static async Task<SplitAnswer> FollowAsync(CliSession session, SplitAnswer split, TimeSpan limit, CancellationToken cancellationToken)

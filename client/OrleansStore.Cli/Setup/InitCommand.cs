@@ -171,7 +171,7 @@ internal sealed class InitCommand : CliCommand
         var usesS3 = targets.Any(IsInS3);
         arguments.Refuse("without --backup-target NAME=s3://BUCKET/PREFIX", usesS3 ? [] : [_s3Endpoint]);
         var endpoint = arguments.GetValue(_s3Endpoint) is { } text ? ParseS3Endpoint(text) : defaults.BackupS3Endpoint;
-        return new StoreDefaults(ports, targets, usesS3 ? endpoint : null);
+        return new StoreDefaults(ports, targets, usesS3 ? endpoint : null, defaults.Buckets);
     }
 
     private async Task AddServersAsync(StorePlan plan, ParseResult arguments, CancellationToken cancellationToken)

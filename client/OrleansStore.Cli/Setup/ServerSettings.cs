@@ -48,6 +48,12 @@ internal static class ServerSettings
             settings["BackupS3Endpoint"] = endpoint;
         }
 
+        // A server that joins a store learns its buckets from there.
+        if (store.Defaults.Buckets is { } buckets && server.Join is null && !server.UsesSeed())
+        {
+            settings["Buckets"] = buckets;
+        }
+
         if (server.UsesSeed())
         {
             var seeds = store.All.Where(other => other.Datacenter == server.Datacenter && other.Name != server.Name).Take(MaxSeeds);

@@ -1,13 +1,16 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine.Changes;
 
 namespace OrleansStore.Buckets.Leases;
 
 /// <summary>Reads the leases that a bucket owns or refers to, and checks writes against their limits.</summary>
-internal sealed class LeaseReader(RecordTable records)
+internal sealed class LeaseReader(BucketSettings settings, RecordTable records)
 {
     // The key prefix of lease records.
     private static readonly StoreKey AllLeases = new(NamespaceId.System, "E{"u8.ToArray());
+
+    private int Factor => settings.Policy.CountFactor;
 
     /// <summary>Returns the leases that this bucket owns. Enumerate them before the next command.</summary>
     public IEnumerable<PackedLease> ReadOwned() =>
@@ -58,7 +61,7 @@ internal sealed class LeaseReader(RecordTable records)
 
                 granted = LocalLease.Read(operation.Value.Span) is null ? granted : lease.Owner;
             }
-            else if (records.Own.OutboxMessages >= StoreLimits.MaxErrands && LeaseId.IsBucket(operation.Key, out _, out _))
+            else if (records.Own.OutboxMessages >= Factor * StoreLimits.MaxErrands && LeaseId.IsBucket(operation.Key, out _, out _))
             {
                 return WriteStatus.Throttled;
             }
@@ -75,7 +78,7 @@ internal sealed class LeaseReader(RecordTable records)
             return WriteStatus.LeaseEnded;
         }
 
-        var limit = LocalLease.Read(record.Value.Span) is null ? StoreLimits.MaxLeaseRecords : LocalLease.MaxRecords;
+        var limit = LocalLease.Read(record.Value.Span) is null ? Factor * StoreLimits.MaxLeaseRecords : LocalLease.MaxRecords;
         return records.CountOwnedBy(lease.Owner) >= limit && !(records.Reader.TryGet(key, out var present) && present.Owner == lease.Owner)
             ? WriteStatus.LeaseLimit
             : null;
@@ -83,7 +86,7 @@ internal sealed class LeaseReader(RecordTable records)
 
     /// <summary>Returns the reason the record of a lease cannot be put, or null if it can.</summary>
     private WriteStatus? FindGrantObstacle(Operation put) =>
-        records.Own.Leases >= (LocalLease.Read(put.Value.Span) is null ? StoreLimits.MaxLeases : LocalLease.MaxLeases)
+        records.Own.Leases >= (LocalLease.Read(put.Value.Span) is null ? Factor * StoreLimits.MaxLeases : LocalLease.MaxLeases)
         && !records.Reader.TryGet(put.Key, out _)
             ? WriteStatus.LeaseLimit
             : null;

@@ -42,7 +42,7 @@ internal sealed class ReplicaParts
         SplitGate = new SplitGate(core, Applied, Clock, pendingSplit, Proposals, Responder);
         Forwarded = new ForwardedWrites(Clock, Responder, options.MaxClockDifference);
         Backlog = new Backlog(
-            Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, SplitGate, Forwarded, options.MaxPendingRequests);
+            Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, background, SplitGate, Forwarded, Applied, options.MaxPendingRequests);
 
         // The log and the members.
         Writes = new WriteQueue(effects, Clock, options.MaxWriteBytes, start.HardState.Commit, start.Compacted);

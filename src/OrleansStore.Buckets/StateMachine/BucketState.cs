@@ -28,6 +28,9 @@ namespace OrleansStore.Buckets.StateMachine;
 /// </remarks>
 public sealed class BucketState
 {
+    // A bucket with many slots lets more records expire at a time, but one command must stay short.
+    private const int MaxExpirationFactor = 16;
+
     private readonly StateParts _state;
 
     internal BucketState(StateParts state) => _state = state;
@@ -353,7 +356,8 @@ public sealed class BucketState
     internal bool HasTooLargeRange(Transaction transaction) => _state.Queries.HasTooLargeRange(transaction);
 
     /// <inheritdoc cref="SessionTable.FindShortage"/>
-    internal WriteStatus? FindSessionShortage(RequestIdentity identity, WallTime now, double use) => _state.Sessions.FindShortage(identity, now, use);
+    internal WriteStatus? FindSessionShortage(RequestIdentity identity, WallTime now, double use) =>
+        _state.Sessions.FindShortage(identity, now, use, Policy.CountFactor);
 
     /// <inheritdoc cref="Deduplicator.IsTooOld"/>
     internal bool IsTooOld(WallTime made, WallTime now) => _state.Deduplicator.IsTooOld(made, now);
@@ -415,7 +419,8 @@ public sealed class BucketState
     private void ExpireDue()
     {
         // Records removed together with a lease also count towards the limit.
-        while (_state.Journal.EventCount < Limits.MaxExpirationsPerCommand && _state.Locks.TryGetDue(AppliedTime, out var due))
+        var limit = (long)Limits.MaxExpirationsPerCommand * Math.Min(Policy.SlotsAfter(Range.Splits), MaxExpirationFactor);
+        while (_state.Journal.EventCount < limit && _state.Locks.TryGetDue(AppliedTime, out var due))
         {
             _state.Writer.Expire(due);
         }

@@ -30,7 +30,7 @@ internal static class Rehearsal
         var copy = state.ForkRecords(withHistory: false);
         return () =>
         {
-            _ = key is null ? default : copy.Keys.Recall(key, content: null);
+            _ = key is null ? default : copy.Keys.Recall(key, content: null, factor: 1);
             new BucketState(copy).Run(
                 transaction is null ? new AdvanceTimeCommand(command.Stamp) : new TransactionCommand(command.Stamp, default, transaction));
         };

@@ -30,6 +30,8 @@ internal sealed class StateBuilder
 
     private BucketLimits Limits => _state.Settings.Limits;
 
+    private long CountFactor => _state.Settings.Policy.CountFactor;
+
     private WallTime AppliedTime => _state.Journal.Time;
 
     private Revision Revision => _state.Journal.Revision;
@@ -61,14 +63,14 @@ internal sealed class StateBuilder
     {
         Require(session.Id.Created.IsStorable && session.Id.Created > WallTime.Zero, "a session has no creation time");
         Require(session.LastUse <= AppliedTime, "a session was used in the future");
-        Require(_state.Sessions.Count < Limits.MaxSessions, "there are more sessions than allowed");
+        Require(_state.Sessions.Count < CountFactor * Limits.MaxSessions, "there are more sessions than allowed");
         _state.Sessions.Restore(session);
     }
 
     public void AddSessionResult(SessionResultItem result, Revision answered)
     {
         Require(answered <= Revision, "an answer is newer than the revision");
-        Require(_state.Sessions.ResultCount < Limits.MaxSessionResults, "there are more answers than allowed");
+        Require(_state.Sessions.ResultCount < CountFactor * Limits.MaxSessionResults, "there are more answers than allowed");
         Require(_state.Sessions.TryRestore(result), "an answer does not belong to any session");
     }
 
@@ -76,13 +78,13 @@ internal sealed class StateBuilder
     {
         Require(answered <= Revision, "an answer is newer than the revision");
         Require(key.RememberedAt <= AppliedTime, "a key was remembered in the future");
-        Require(_state.Keys.Count < Limits.MaxKeys, "there are more idempotency keys than allowed");
+        Require(_state.Keys.Count < CountFactor * Limits.MaxKeys, "there are more idempotency keys than allowed");
         _state.Keys.Restore(key);
     }
 
     public void AddPart(PartItem item, PreparedPart? prepared)
     {
-        Require(_state.Parts.Count < 2 * PartTable.MaxParts, "there are more attempts at transactions than allowed");
+        Require(_state.Parts.Count < 2 * CountFactor * PartTable.MaxParts, "there are more attempts at transactions than allowed");
         _state.Parts.Restore(item, prepared);
         _state.Voter.ReserveAnswers();
     }
@@ -138,7 +140,7 @@ internal sealed class StateBuilder
     public BucketState Build(Revision lastEvent)
     {
         Require(lastEvent == Revision, "the history does not reach the revision");
-        Require(new HistoryRetention(_state.Settings).Allows(History), "the history is longer than allowed");
+        Require(new HistoryRetention(_state.Settings, (int)CountFactor).Allows(History), "the history is longer than allowed");
         return new BucketState(_state);
     }
 

@@ -23,12 +23,13 @@ internal sealed class StateParts
         BucketSettings settings, ChangeJournal journal, RecordTable records, SessionTable sessions, KeyTable keys, PartTable parts, ITableSet? tables = null)
     {
         (Settings, Journal, Records, Sessions, Keys, Parts) = (settings, journal, records, sessions, keys, parts);
+        journal.Records = records;
         Tables = new StateTables(records, keys, journal, tables);
         Outbox = new OutboxReader(records);
-        Leases = new LeaseReader(records);
+        Leases = new LeaseReader(settings, records);
         Effects = new StepEffects(settings, records);
         Writer = new RecordWriter(settings, journal, records, Outbox, Effects);
-        Deduplicator = new Deduplicator(settings.Limits, journal, records, sessions, keys);
+        Deduplicator = new Deduplicator(settings, journal, records, sessions, keys);
         Locks = new PreparedLocks(records, parts);
         Seal = new KeyspaceSeal(records, parts);
         Preconditions = new Preconditions(settings, journal, records, Leases);
@@ -37,7 +38,7 @@ internal sealed class StateParts
         Queries = new QueryRunner(journal, records, transactions);
         Loader = new BackupLoader(settings, journal, records, Writer, keys, parts);
         Decider = new RequestDecider(journal, Deduplicator, parts, Locks, transactions, Loader, Effects);
-        Voter = new PartVoter(journal, Deduplicator, parts, Locks, Seal, Preconditions, transactions, Loader, Effects);
+        Voter = new PartVoter(settings, journal, Deduplicator, parts, Locks, Seal, Preconditions, transactions, Loader, Effects);
     }
 
     public BucketSettings Settings { get; }

@@ -62,10 +62,10 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         var others = id == KeyspaceId.Default ? 0 : topology.Keyspaces.Sum(each => WantedCountOf(topology, each.Id)) - wanted;
         var error = !BucketCount.TryCreate(buckets, out var count) || buckets > Topology.MaxKeyspaceBuckets
                 ? $"The number of buckets must be a power of two up to {Topology.MaxKeyspaceBuckets}, but {buckets} was requested."
-            : buckets < present.Value ? $"The keyspace {name} has {present.Value} buckets, and buckets cannot be merged."
+            : buckets < present.Value ? $"The keyspace {name} {(plan.Grows ? "uses" : "has")} {present.Value} buckets, and buckets cannot be merged."
             : buckets == present.Value
                 ? $"The doubling of {name} to {2 * buckets} buckets has begun, and buckets cannot be merged. Ask for {2 * buckets} to cancel any later ones."
-            : present.Value == 1 ? $"The keyspace {name} has one bucket, which promises one order for all its keys. It cannot be split."
+            : topology.HasOneOrder(id) ? $"The keyspace {name} has one bucket, which promises one order for all its keys. It cannot be split."
             : others + buckets > Topology.MaxKeyspaceBuckets
                 ? $"The other keyspaces have {others} buckets, and all together may have at most {Topology.MaxKeyspaceBuckets}."
             : topology.FindRestore(id) is not null ? $"The keyspace {name} is being restored. Split it afterwards."
@@ -109,6 +109,7 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         return new SplitStatus(map.BucketCount.Value, WantedCountOf(map.Topology, map.Keyspace), local.Topology.Children.CountIn(map), reason)
         {
             SplitBytes = plan.SplitBytes,
+            GrowthBytes = DoublingRule.Of(map, plan) is { FollowsLoad: true } rule ? rule.Bytes : null,
             MaxBuckets = plan.BucketLimit,
         };
     }

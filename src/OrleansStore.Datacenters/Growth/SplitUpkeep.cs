@@ -1,14 +1,16 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Keyspaces;
+using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Growth;
 
-/// <summary>Closes the doublings that are complete, and orders one when the buckets of a keyspace have grown large. Every silo runs it.</summary>
+/// <summary>Closes the doublings that are complete, and orders one when the buckets of a keyspace have grown large or busy. Every silo runs it.</summary>
 internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement agreement, SplitControl control, ILogger logger)
 {
     private static readonly TimeSpan OpenInterval = TimeSpan.FromMilliseconds(250);
@@ -67,30 +69,32 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
         // One silo proposes, so that proposals do not compete.
         if (local.HasSettled(map) && map.PrimaryOf(map.Buckets.First()) == local.Local)
         {
-            await agreement.ProposeAsync(map.Topology.Renew().AmendWithPlan(map.Keyspace, plan with { Done = (byte)(plan.Done + 1) }), stopping);
+            var spreads = plan.Spreads || plan.Grows || ((IBucketClient)local).FeatureFloor >= FeatureLevels.GrowingKeyspaces;
+            var closed = plan with { Done = (byte)(plan.Done + 1), Spreads = spreads };
+            await agreement.ProposeAsync(map.Topology.Renew().AmendWithPlan(map.Keyspace, closed), stopping);
         }
     }
 
     private async Task OrderIfLargeAsync(PlacementMap map, SplitPlan plan, CancellationToken stopping)
     {
-        var count = 2 * map.BucketCount.Value;
-        if (plan.SplitBytes == 0 || count == 2 || count > plan.BucketLimit || map.Topology.FindRestore(map.Keyspace) is not null)
+        var (count, rule) = (2 * map.BucketCount.Value, DoublingRule.Of(map, plan));
+        if (!rule.IsOn || count > plan.BucketLimit || map.Topology.FindRestore(map.Keyspace) is not null)
         {
             return;
         }
 
-        // Most buckets must be large, because no split divides one large partition key. That is then also true of those on some silo.
+        // Most buckets must be large or busy, because no split divides one partition key. That is then also true of those on some silo, or it leads a busy one.
         var own = map.Buckets.Where(bucket => map.IsHeldBy(bucket, local.Local)).ToList();
-        if (own.Count(bucket => local.RecordBytesOf(bucket, plan.Done) > plan.SplitBytes) <= own.Count / 2)
+        if (own.Count(bucket => local.RecordBytesOf(bucket, plan.Done) > rule.Bytes) <= own.Count / 2 && !(rule.FollowsLoad && own.Exists(local.IsBusy)))
         {
             return;
         }
 
         var loads = await LoadSurvey.AskAsync(local, map.Topology.Silos);
-        var sizes = loads.SelectMany(static load => load.Value.Replicas.Select(replica => KeyValuePair.Create((load.Key, replica.Bucket), replica.Bytes)))
+        var replicas = loads.SelectMany(static load => load.Value.Replicas.Select(replica => KeyValuePair.Create((load.Key, replica.Bucket), replica)))
             .ToDictionary();
-        var large = map.Buckets.Count(bucket => map.SilosOf(bucket).ToArray().Any(silo => sizes.GetValueOrDefault((silo, bucket.Packed)) > plan.SplitBytes));
-        if (large <= map.BucketCount.Value / 2)
+        var due = map.Buckets.Count(bucket => map.SilosOf(bucket).ToArray().Any(silo => rule.IsMetBy(replicas.GetValueOrDefault((silo, bucket.Packed)))));
+        if (due <= map.BucketCount.Value / 2)
         {
             return;
         }
@@ -116,9 +120,9 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
         }
     }
 
-    [LoggerMessage(6711, LogLevel.Information, "The buckets of keyspace {Keyspace} have grown large, so they are split into {Count}")]
+    [LoggerMessage(6711, LogLevel.Information, "The buckets of keyspace {Keyspace} have grown large or busy, so they are split into {Count}")]
     private static partial void LogOrdered(ILogger logger, string keyspace, int count);
 
-    [LoggerMessage(6712, LogLevel.Warning, "The buckets of keyspace {Keyspace} have grown large, but cannot be split. {Reason}")]
+    [LoggerMessage(6712, LogLevel.Warning, "The buckets of keyspace {Keyspace} have grown large or busy, but cannot be split. {Reason}")]
     private static partial void LogRefused(ILogger logger, string keyspace, string reason);
 }

@@ -114,7 +114,7 @@ internal sealed record FormationRecord
         Founders = Founders,
         Epoch = Topology.Epoch,
         TopologyHash = Topology.Hash,
-        BucketCount = Topology.BucketCount.Value,
+        BucketCount = PeerIdentity.BucketCountOf(Topology),
     }.Validated();
 
     /// <summary>Encodes the record.</summary>

@@ -15,7 +15,7 @@ internal static class IdentityComparison
     {
         if (own.BucketCount != peer.BucketCount)
         {
-            return Difference("bucket count", $"{own.BucketCount}", $"{peer.BucketCount}");
+            return Difference("bucket count", PeerIdentity.DescribeBuckets(own.BucketCount), PeerIdentity.DescribeBuckets(peer.BucketCount));
         }
 
         if (own.Epoch != peer.Epoch && Math.Min(own.FeatureLevel, peer.FeatureLevel) < PeerIdentity.ReleaseLevel)

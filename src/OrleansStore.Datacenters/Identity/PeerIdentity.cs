@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Storage;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
@@ -29,6 +30,9 @@ public sealed record PeerIdentity
     /// </list>
     /// </remarks>
     public const uint CurrentFeatureLevel = 9;
+
+    /// <summary>The <see cref="BucketCount"/> of a store whose default keyspace grows. It differs from every valid count.</summary>
+    internal const int AutomaticBuckets = int.MaxValue;
 
     /// <summary>The link feature level of release 0.5. Programs below it know at most feature level 4 of the data.</summary>
     internal const uint GrowthLevel = 6;
@@ -108,6 +112,11 @@ public sealed record PeerIdentity
 
         return null;
     }
+
+    internal static int BucketCountOf(Topology topology) => topology.DefaultGrows ? AutomaticBuckets : topology.BucketCount.Value;
+
+    /// <summary>Returns a <see cref="BucketCount"/> as the setting names it.</summary>
+    internal static string DescribeBuckets(int count) => count == AutomaticBuckets ? "auto" : $"{count}";
 
     /// <summary>Checks every part.</summary>
     /// <returns>This value.</returns>

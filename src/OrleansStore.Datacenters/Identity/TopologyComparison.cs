@@ -9,7 +9,7 @@ internal static class TopologyComparison
     public static IReadOnlyList<string> Differences(Topology stored, Topology configured)
     {
         List<string> differences = [];
-        Compare("bucket count", stored.BucketCount.ToString(), configured.BucketCount.ToString());
+        Compare("bucket count", Buckets(stored), Buckets(configured));
         Compare("primary datacenter", Primary(stored), Primary(configured));
         Compare("replication factor", $"{stored.Goal.ReplicationFactor}", $"{configured.Goal.ReplicationFactor}");
         Compare("datacenters", Datacenters(stored), Datacenters(configured));
@@ -23,6 +23,8 @@ internal static class TopologyComparison
             }
         }
     }
+
+    private static string Buckets(Topology topology) => PeerIdentity.DescribeBuckets(PeerIdentity.BucketCountOf(topology));
 
     private static string Primary(Topology topology) => topology.Find(topology.Goal.PrimaryDatacenter)?.Name ?? "none (assigned by the ring)";
 

@@ -79,7 +79,8 @@ internal static class KeyspacePlan
     private static void RequireKnownCount(Topology topology, Keyspace? found, int count)
     {
         var status = KeyspaceStatus.Of(topology, found);
-        if (count < (found?.BucketCount ?? topology.BucketCount).Value || count > (status.SplittingTo ?? status.Buckets))
+        var first = status.BucketsInUse is null ? topology.FoundingCountOf(status.Id).Value : SplitPlan.Slots;
+        if (count < first || count > Math.Max(status.SplittingTo ?? 0, status.Buckets))
         {
             var advice = status.Buckets > 1 && count > status.Buckets ? "Use `ostore keyspace split` to raise the count." : $"It cannot get {count}.";
             throw new StoreException(ErrorCode.KeyspaceDiffers, $"The keyspace {status.Name} has {status.Buckets} buckets. {advice}");
@@ -141,17 +142,38 @@ internal static class KeyspacePlan
             ? DatacenterId.None
             : found.Primary;
         var primary = rules.HasAutomaticLeaders ? DatacenterId.None : FindPrimary(topology, spec.Primary) ?? present;
-        return found is null ? topology.AddKeyspace(spec.Name, new BucketCount(spec.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules)
-            : (found.Primary, found.Layout, found.Rules) == (primary, layout, rules) ? topology
-            : topology.ChangeKeyspace(found.Name, primary, layout, rules);
+        if (found is not null)
+        {
+            return (found.Primary, found.Layout, found.Rules) == (primary, layout, rules)
+                ? topology
+                : topology.ChangeKeyspace(found.Name, primary, layout, rules);
+        }
+
+        var inUse = FindFirstInUse(spec, level);
+        var added = topology.AddKeyspace(spec.Name, new BucketCount(inUse ?? spec.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules);
+        return inUse is null ? added : added.AmendWithPlan(added.LastKeyspace, new SplitPlan { Grows = true });
     }
+
+    /// <summary>Returns the number of buckets with which a new keyspace starts to grow, or null if it does not grow.</summary>
+    private static int? FindFirstInUse(KeyspaceWish spec, ushort level) => spec switch
+    {
+        { BucketsInUse: null } => spec.Buckets is null && level >= FeatureLevels.GrowingKeyspaces ? 1 : null,
+
+        // This is the description of a keyspace that has outgrown its slots.
+        { Buckets: > SplitPlan.Slots } when spec.BucketsInUse == spec.Buckets => null,
+        { Buckets: not (null or SplitPlan.Slots) } =>
+            throw Refuse($"A growing keyspace has {SplitPlan.Slots} buckets, not {spec.Buckets}. Name either its buckets or the buckets in use."),
+        { BucketsInUse: { } count } when !int.IsPow2(count) || count > SplitPlan.Slots =>
+            throw Refuse($"The number of buckets in use must be a power of two up to {SplitPlan.Slots}, but {count} was requested."),
+        _ => level >= FeatureLevels.GrowingKeyspaces ? spec.BucketsInUse : throw NotUpgraded("Growing keyspaces need", level, FeatureLevels.GrowingKeyspaces),
+    };
 
     /// <summary>Adds the settings for automatic splits to the topology that has the rest of the spec, so that the whole change takes one epoch.</summary>
     private static Topology GrantSplits(Topology before, Topology granted, KeyspaceWish spec, ushort level)
     {
         var keyspace = granted.FindKeyspace(spec.Name);
         var id = keyspace?.Id ?? KeyspaceId.Default;
-        var (present, canSplit) = (granted.SplitPlanOf(id), granted.CountOf(id).Value > 1);
+        var (present, canSplit) = (granted.SplitPlanOf(id), !granted.HasOneOrder(id));
         var startsOn = granted.LastKeyspace != before.LastKeyspace && canSplit && level >= FeatureLevels.Trimming;
         var plan = PolicyPlan.Apply(startsOn ? present with { SplitBytes = SplitPlan.DefaultSplitBytes } : present, spec.Policy);
         if (plan == present)

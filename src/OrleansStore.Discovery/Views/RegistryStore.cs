@@ -21,7 +21,7 @@ internal sealed class RegistryStore(StoreRouter root, TimeProvider time)
 
     /// <summary>The keyspace, if this process knows it, it can hold a registry, and it is not being restored. No other datacenter is asked.</summary>
     public KeyspaceRouter? Known =>
-        Router.Directory.Find(RegistryKeys.Keyspace) is { Map.BucketCount.Value: 1, Routes.Restore: null } router ? router : null;
+        Router.Directory.Find(RegistryKeys.Keyspace) is { Map.HasOneOrder: true, Routes.Restore: null } router ? router : null;
 
     /// <summary>Returns the context for the registry's own steps. Leases that it grants belong to the root token, so that no user can end them.</summary>
     public static RequestContext OwnContext(TimeSpan timeout) => new(timeout, InternalPrincipal.Administration) { UsesFrontRecords = true };

@@ -59,6 +59,12 @@ public sealed class OrleansStoreOptions
     /// </summary>
     public int? BucketCount { get; set; }
 
+    /// <summary>
+    /// Whether the default keyspace of a new store grows: it behaves like one of 64 buckets, starts with one, and doubles by itself. It excludes
+    /// <see cref="BucketCount"/>. An existing store that was created without it is refused.
+    /// </summary>
+    public bool AutomaticBuckets { get; set; }
+
     /// <summary>The primary datacenter for all buckets of a new store. Null lets the ring decide, or keeps the setting of an existing store.</summary>
     public string? Primary { get; set; }
 
@@ -160,6 +166,7 @@ public sealed class OrleansStoreOptions
         DataDirectory = DataDirectory,
         Postgres = Postgres,
         BucketCount = BucketCount,
+        AutomaticBuckets = AutomaticBuckets,
         Primary = Primary,
         Silo = silo,
         Join = join,

@@ -33,5 +33,5 @@ internal static class SplitHandler
 
     private static Task AnswerAsync(Exchange exchange, SplitStatus split) => Reply.JsonAsync(exchange, new SplitAnswer(
         NameOf(exchange), split.Buckets, split.WantedBuckets, split.SplitBuckets, split.MaxBuckets, split.SplitBytes > 0 ? split.SplitBytes : null,
-        split.WaitsFor));
+        split.WaitsFor, split.GrowthBytes));
 }

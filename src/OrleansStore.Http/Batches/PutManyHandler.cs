@@ -9,7 +9,10 @@ using OrleansStore.Service.Requests;
 namespace OrleansStore.Http.Batches;
 
 /// <summary>Puts many records with one transaction, and therefore one log entry, for each bucket.</summary>
-/// <remarks>All transactions have the id of the request. Buckets remember ids separately, so a retry and an outcome query work for each key as usual.</remarks>
+/// <remarks>
+/// All transactions have the id of the request. Buckets remember ids separately, so a retry and an outcome query work for each key as usual. A growing
+/// keyspace has a transaction for each slot instead, under an id that is derived from that of the request.
+/// </remarks>
 internal sealed class PutManyHandler(Exchange exchange, PutBatch batch)
 {
     private readonly PutResultEntry[] _results = new PutResultEntry[batch.Puts.Length];
@@ -49,12 +52,12 @@ internal sealed class PutManyHandler(Exchange exchange, PutBatch batch)
             Record(indexes, reply, problem: null);
         }
 
-        return new PutManyAnswer(_results, Route.BucketCount);
+        return new PutManyAnswer(_results, Route.GroupCount);
     }
 
     private async Task PutAsync(BatchSteps steps, int[] indexes, Transaction transaction)
     {
-        var (reply, problem) = await steps.ExecuteAsync(new CommitRequest(transaction, exchange.Identity) { NeedsOneBucket = true });
+        var (reply, problem) = await steps.ExecuteAsync(new CommitRequest(transaction, IdentityOf(indexes)) { NeedsOneBucket = true });
         if (problem is null && reply.Result.Status == WriteStatus.NotLeader && Group(indexes) is { Length: > 1 } halves)
         {
             await Task.WhenAll(halves.Select(half => PutAsync(steps, half, Combine(half))));
@@ -71,14 +74,14 @@ internal sealed class PutManyHandler(Exchange exchange, PutBatch batch)
     /// <summary>Looks for the result of the wider group that these puts belonged to before each split.</summary>
     private async Task RecallAsync(BatchSteps steps, int[] indexes)
     {
-        for (int count = Route.BucketCount, width = indexes.Length; count >= Route.FoundingCount; count /= 2)
+        for (int count = Route.GroupCount, width = indexes.Length; count >= Route.FoundingGroupCount; count /= 2)
         {
             var position = KeyPlacement.BucketOf(batch.Puts[indexes[0]].Key.Bytes.Span, count);
             int[] former = [.. All.Where(index => KeyPlacement.BucketOf(batch.Puts[index].Key.Bytes.Span, count) == position)];
             if (former.Length > width && Fits(former))
             {
                 width = former.Length;
-                var (reply, problem) = await steps.ExecuteAsync(new CommitRequest(Combine(former), exchange.Identity) { OnlyRecalls = true });
+                var (reply, problem) = await steps.ExecuteAsync(new CommitRequest(Combine(former), IdentityOf(former)) { OnlyRecalls = true });
                 if (problem is not null || reply.Result.Status is WriteStatus.OutcomeUnknown or WriteStatus.Throttled)
                 {
                     Record(indexes, reply, problem);
@@ -98,19 +101,22 @@ internal sealed class PutManyHandler(Exchange exchange, PutBatch batch)
     {
         var failedPut = problem is null ? reply.Result.FailedGuard : null;
         problem ??= reply.Result.Status == WriteStatus.Applied ? null : ProblemDetails.Of(reply.Result, exchange.Store.Shortage);
+        var id = exchange.Identity.Id == RequestId.None || reply.RequestId == RequestId.None ? reply.RequestId : exchange.Identity.Id;
         for (var i = 0; i < indexes.Length; i++)
         {
             _results[indexes[i]] = problem is null
                 ? new PutResultEntry(reply.Result.Operations[i], reply.Result.Revision, reply.Result.DurableCopies)
-                : ResultOf(problem, reply.RequestId, isAtFault: indexes.Length == 1 || failedPut == i);
+                : ResultOf(problem, id, isAtFault: indexes.Length == 1 || failedPut == i);
         }
     }
 
     private int[][] Group(IEnumerable<int> indexes)
     {
         var route = Route;
-        return [.. indexes.GroupBy(index => route.BucketOf(batch.Puts[index].Key), static (_, group) => group.ToArray())];
+        return [.. indexes.GroupBy(index => route.GroupOf(batch.Puts[index].Key), static (_, group) => group.ToArray())];
     }
+
+    private RequestIdentity IdentityOf(int[] indexes) => Route.IdentityOfGroup(batch.Puts[indexes[0]].Key, exchange.Identity);
 
     private int SizeOf(int[] indexes) => indexes.Sum(index => PutBatch.SizeOf(batch.Puts[index]) + (batch.IfAbsent ? batch.Puts[index].Key.Bytes.Length : 0));
 

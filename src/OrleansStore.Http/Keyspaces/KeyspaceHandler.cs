@@ -58,6 +58,7 @@ internal static class KeyspaceHandler
         var keyspace = await exchange.AdministerAsync(new PutKeyspaceRequest(new KeyspaceWish(NameOf(exchange))
         {
             Buckets = body.Buckets,
+            BucketsInUse = body.BucketsInUse,
             Primary = await ReadPrimaryAsync(exchange, body),
             Policy = body.ToPolicy(),
             MustExist = conditions.IfMatch.IsAny,
@@ -94,7 +95,7 @@ internal static class KeyspaceHandler
             acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
             policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes, policy.SplitBytes,
             policy.MaxBuckets, keyspace.SplittingTo, policy.Reads == ReadPolicy.Local ? WireNames.LocalReads : null,
-            IfAny(usage?.Locks), IfAny(usage?.Leases), IfAny(usage?.Sessions), IfAny(usage?.Watches));
+            IfAny(usage?.Locks), IfAny(usage?.Leases), IfAny(usage?.Sessions), IfAny(usage?.Watches), keyspace.BucketsInUse);
 
         static long? IfAny(long? count) => count > 0 ? count : null;
     }

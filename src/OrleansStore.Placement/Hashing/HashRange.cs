@@ -32,6 +32,9 @@ internal readonly record struct HashRange(uint Number, byte FoundingBits, byte S
         }
     }
 
+    /// <summary>Returns the place of its lowest hash among a number of equal parts of all hashes.</summary>
+    public int PlaceAmong(BucketCount parts) => (int)(((ulong)Position << parts.Log2) >> Bits);
+
     /// <summary>The half that the bucket keeps at its next split.</summary>
     public HashRange Kept => this with { Splits = (byte)(Splits + 1) };
 

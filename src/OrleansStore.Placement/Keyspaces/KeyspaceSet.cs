@@ -29,12 +29,19 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
     public KeyspaceSet WithPlan(KeyspaceId keyspace, SplitPlan plan) =>
         this with { Splits = plan == default ? Splits.Remove(keyspace) : Splits.SetItem(keyspace, plan) };
 
+    /// <summary>Returns the number of buckets that a keyspace was created with, or null if there is no such keyspace.</summary>
+    public BucketCount? FoundingCountOf(KeyspaceId id, BucketCount ring) =>
+        id != KeyspaceId.Default ? All.FirstOrDefault(keyspace => keyspace.Id == id)?.BucketCount
+        : Splits.GetValueOrDefault(id).Grows ? new BucketCount(1)
+        : ring;
+
     /// <summary>Returns one sentence for each plan that is out of range, or belongs to no keyspace.</summary>
-    public IEnumerable<string> CheckPlans(BucketCount ofDefault) =>
+    public IEnumerable<string> CheckPlans(BucketCount ring) =>
         from each in Splits
-        let founding = each.Key == KeyspaceId.Default ? ofDefault : All.FirstOrDefault(keyspace => keyspace.Id == each.Key)?.BucketCount
+        let founding = FoundingCountOf(each.Key, ring)
         where founding is null || each.Value is { SplitBytes: < 0 } or { MaxBuckets: < 0 } || each.Value.Done > each.Value.Wanted
             || (each.Value.Wanted > 0 && Math.ScaleB(founding.Value.Value, each.Value.Wanted) > Topology.MaxKeyspaceBuckets)
+            || (each.Value.Grows && founding.Value.Value > SplitPlan.Slots)
         select $"The plan for splitting keyspace {each.Key} is invalid.";
 
     /// <summary>Returns one sentence, with the values, for each broken rule.</summary>

@@ -13,6 +13,21 @@ internal readonly record struct SplitPlan(byte Done, byte Wanted, long SplitByte
     /// <summary>The most buckets that one watch covers.</summary>
     public const int DefaultMaxBuckets = 2048;
 
+    /// <summary>The number of buckets that a growing keyspace promises. Each of these parts of the hashes is a slot.</summary>
+    public const int Slots = 64;
+
+    /// <summary>The size of a typical bucket at which a growing keyspace doubles, until it has a bucket for each slot.</summary>
+    public const long GrowthBytes = 256L << 20;
+
+    /// <summary>That size in a store whose silos could share the keyspace better.</summary>
+    public const long SpreadBytes = 16L << 20;
+
+    /// <summary>Whether the keyspace behaves like one of <see cref="Slots"/> buckets, even while it uses fewer. It needs feature level 8.</summary>
+    public bool Grows { get; init; }
+
+    /// <summary>Whether the children of completed doublings have their own places on the ring. It needs feature level 8.</summary>
+    public bool Spreads { get; init; }
+
     public bool IsOpen => Wanted > Done;
 
     public int BucketLimit => MaxBuckets > 0 ? MaxBuckets : DefaultMaxBuckets;

@@ -192,7 +192,7 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
 
     private void RequireOneBucket(KeyspaceRouter router)
     {
-        if (router.Map.BucketCount.Value is not 1 and var count)
+        if (router.Map.Slots.BucketCount.Value is not 1 and var count)
         {
             throw Unsuitable(string.Create(CultureInfo.InvariantCulture, $"has {count} buckets, but one revision for all keys needs exactly one. Delete it"));
         }

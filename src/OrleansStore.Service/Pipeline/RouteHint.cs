@@ -1,4 +1,6 @@
 using OrleansStore.Placement;
+using OrleansStore.Placement.Keyspaces;
+using OrleansStore.Service.Routing.Sessions;
 
 namespace OrleansStore.Service.Pipeline;
 
@@ -14,8 +16,16 @@ internal readonly record struct RouteHint(int BucketCount, DatacenterId Local, D
     /// <summary>The other silos that are certainly not distant.</summary>
     public IReadOnlyList<SiloId> Near { get; init; } = [];
 
-    /// <summary>The number of buckets that the keyspace was created with.</summary>
-    public int FoundingCount => Map?.FoundingCount.Value ?? BucketCount;
+    /// <summary>The number of groups into which a batch of puts is divided. A growing keyspace has one for each slot, so that it takes as many puts.</summary>
+    public int GroupCount => Map?.Slots.BucketCount.Value ?? BucketCount;
+
+    /// <summary>That number when the keyspace was created.</summary>
+    public int FoundingGroupCount => Map is { Grows: true } ? SplitPlan.Slots : Map?.FoundingCount.Value ?? BucketCount;
+
+    public BucketId GroupOf(StoreKey key) => Map?.Slots.BucketOf(key.Namespace, key.Bytes.Span) ?? default;
+
+    /// <summary>Returns the id under which the group of a key is written.</summary>
+    public RequestIdentity IdentityOfGroup(StoreKey key, RequestIdentity batch) => Map is { Grows: true } ? RequestScope.OfSlot(key).Apply(batch) : batch;
 
     public BucketId BucketOf(StoreKey key) => Map?.BucketOf(key.Namespace, key.Bytes.Span) ?? default;
 

@@ -501,6 +501,9 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     /// <summary>Returns the last known size of a replica that has passed a number of splits; otherwise 0.</summary>
     internal long RecordBytesOf(BucketId bucket, int splits) => StatusOf(bucket) is { } status && status.Splits == splits ? status.RecordBytes : 0;
 
+    /// <inheritdoc cref="ReplicaLoad.IsBusy"/>
+    internal bool IsBusy(BucketId bucket) => _parts.Load.IsBusy(bucket);
+
     internal (ProgressGauge Splits, ProgressGauge Moves) Growth => (_parts.SplitProgress, _parts.MoveProgress);
 
     internal bool HasSettled(PlacementMap keyspace) => _parts.Rebalancer.HasSettled(keyspace);

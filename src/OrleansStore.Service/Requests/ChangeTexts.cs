@@ -17,6 +17,7 @@ internal static class ChangeTexts
         $"keyspace {spec.Name}",
         "create or change",
         spec.Buckets is null ? null : $"buckets {spec.Buckets}",
+        spec.BucketsInUse is null ? null : $"buckets in use {spec.BucketsInUse}",
         spec.Primary is null ? null : $"primary {spec.Primary}",
         spec.Policy is null || spec.Policy == new KeyspacePolicy() ? null : $"policy {spec.Policy}");
 

@@ -32,7 +32,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     protected override (WorkKind Kind, int Cost) Work => WorkKind.Of(transaction, spansBuckets: _plan.Split is not null);
 
     private bool HasLevel3Form =>
-        transaction.UsesRanges && _plan.Split is null && OrderedTranslation.CanTranslate(_plan.Transaction, _plan.Map, _plan.Bucket);
+        transaction.UsesRanges && _plan is { Split: null, SpansSlots: false } && OrderedTranslation.CanTranslate(_plan.Transaction, _plan.Map, _plan.Bucket);
 
     /// <remarks>Validation opens the keyspaces that the steps name. The refusal must be the same whether or not they exist.</remarks>
     public override void RequireEntry(AccessCheck access)

@@ -26,7 +26,7 @@ internal sealed class GrantLocalLeaseRequest(LocalLease terms) : CompositeReques
 
     public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
-        _buckets = router.Map.BucketCount.Value;
+        _buckets = router.Map.Slots.BucketCount.Value;
         return default;
     }
 

@@ -20,6 +20,9 @@ internal readonly record struct ReplicaLoad(ulong Bucket, long Bytes, float Rate
 
     public bool Leads { get; init; }
 
+    /// <summary>Whether it leads, its turns took more than half of the last minute, and another processor could take some of them.</summary>
+    public bool IsBusy { get; init; }
+
     /// <summary>Whether the topology assigns it to this silo, but it is not a full member of its group yet.</summary>
     public bool IsArriving { get; init; }
 

@@ -10,6 +10,9 @@ internal sealed record SplitStatus(int Buckets, int WantedBuckets, int SplitBuck
     /// <summary>The size of a bucket at which the keyspace doubles by itself; 0 for never.</summary>
     public long SplitBytes { get; init; }
 
+    /// <summary>The size at which a growing keyspace does so instead, while it uses fewer than 64 buckets; otherwise null.</summary>
+    public long? GrowthBytes { get; init; }
+
     /// <summary>The count up to which it does so.</summary>
     public int MaxBuckets { get; init; }
 }

@@ -7,7 +7,9 @@ namespace OrleansStore.Service.Status;
 /// <summary>A keyspace as its users see it.</summary>
 /// <param name="Id">Its number, which never changes and is never used again.</param>
 /// <param name="Name">Its name.</param>
-/// <param name="Buckets">Its number of buckets after the completed splits. With one bucket, the changes of all its keys are totally ordered.</param>
+/// <param name="Buckets">
+/// Its number of buckets after the completed splits, but at least 64 if it grows. With one bucket, the changes of all its keys are totally ordered.
+/// </param>
 /// <param name="Primary">The name of the datacenter that leads its buckets; null if the ring spreads the leaders.</param>
 /// <param name="IsDeleting">Whether it is being deleted and no longer serves requests.</param>
 /// <param name="Changed">The topology epoch in which it was created or last changed.</param>
@@ -24,6 +26,9 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
 
     /// <summary>The settings that differ from the defaults.</summary>
     public KeyspacePolicy Policy { get; init; } = new();
+
+    /// <summary>The number of buckets that a growing keyspace uses after its completed splits; null for any other keyspace.</summary>
+    public int? BucketsInUse { get; init; }
 
     /// <summary>The number of buckets that it has after the running split; null if none is running.</summary>
     internal int? SplittingTo { get; init; }
@@ -50,6 +55,8 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
             };
         return status with
         {
+            Buckets = plan.Grows ? Math.Max(buckets, SplitPlan.Slots) : buckets,
+            BucketsInUse = plan.Grows ? buckets : null,
             Versions = topology.RulesOf(keyspace).Versions,
             RestoringFrom = topology.FindRestore(id)?.Backup,
             SplittingTo = plan.IsOpen ? buckets << (plan.Wanted - plan.Done) : null,

@@ -17,7 +17,11 @@ public sealed record KeyspaceWish(string Name)
     internal const string Automatic = "auto";
 
     /// <summary>The number of buckets before any split, a power of two. With one bucket, the changes of all keys are totally ordered.</summary>
+    /// <remarks>A keyspace that is created without it grows: it behaves like one of 64 buckets, and uses as many of them as it needs.</remarks>
     public int? Buckets { get; init; }
+
+    /// <summary>The number of buckets with which a new keyspace starts to grow, a power of two up to 64. It is ignored for an existing one.</summary>
+    public int? BucketsInUse { get; init; }
 
     /// <summary>The name of the datacenter that is to lead its buckets, or <see cref="Ring"/>, <see cref="Here"/> or <see cref="FollowCallers"/>.</summary>
     public string? Primary { get; init; }

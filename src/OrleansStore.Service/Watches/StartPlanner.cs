@@ -8,11 +8,14 @@ namespace OrleansStore.Service.Watches;
 /// <param name="holdFeed">Returns the feed of a bucket, which may not have started yet.</param>
 internal sealed class StartPlanner(KeyRange range, ResumePoint? point, Func<BucketId, BucketFeed> holdFeed)
 {
+    /// <inheritdoc cref="WatchRequest.FollowsAllBuckets"/>
+    public bool FollowsAllBuckets { get; init; }
+
     /// <param name="routed">The buckets of the keys according to the router. Their feeds must have started.</param>
     /// <returns>Null if the token does not cover the keys, as far as the feeds know.</returns>
     public List<FeedStart>? Plan(ImmutableArray<BucketId> routed)
     {
-        if (routed is [var only])
+        if (routed is [var only] && !FollowsAllBuckets)
         {
             return PlanOne(holdFeed(only)) is { } start ? [start] : null;
         }

@@ -43,6 +43,9 @@ internal sealed class Watch
     /// <summary>Whether tokens hold a time; see <see cref="ResumePoint.Time"/>.</summary>
     public required Func<bool> UsesTimedTokens { get; init; }
 
+    /// <inheritdoc cref="WatchRequest.FollowsAllBuckets"/>
+    public bool FollowsAllBuckets { get; init; }
+
     /// <summary>For a watch from a revision, the revision before it. The bucket may not have reached it.</summary>
     public Revision StartsAfter { get; set; }
 
@@ -234,7 +237,7 @@ internal sealed class Watch
     public WatchCursor? Pass(WatchCursor parent, FeedSplit split)
     {
         parent.Splits++;
-        var isSingle = Cursors.Length == 1;
+        var isSingle = Cursors.Length == 1 && !FollowsAllBuckets;
         if (isSingle && !split.Moves(Range))
         {
             return null;

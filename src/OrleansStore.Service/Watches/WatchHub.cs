@@ -63,7 +63,11 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         try
         {
             var starts = await PlanAsync(request, bucketIds, point, held, cancellationToken);
-            watch = new Watch(request.Range, buckets.StoreId, starts, bucket => Hold(held, bucket)) { UsesTimedTokens = () => buckets.UsesTimedTokens };
+            watch = new Watch(request.Range, buckets.StoreId, starts, bucket => Hold(held, bucket))
+            {
+                UsesTimedTokens = () => buckets.UsesTimedTokens,
+                FollowsAllBuckets = request.FollowsAllBuckets,
+            };
             Register(watch);
             var (positions, end) = point is null
                 ? (null, isOfDeletedKeyspace ? ResumeCheck.DeletedKeyspace(bucketIds[0]) : null)
@@ -140,7 +144,8 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     private async ValueTask<List<FeedStart>> PlanAsync(
         WatchRequest request, ImmutableArray<BucketId> routed, ResumePoint? point, Dictionary<BucketId, BucketFeed> held, CancellationToken cancellationToken)
     {
-        var (began, planner) = (buckets.Now, new StartPlanner(request.Range, point, bucket => Hold(held, bucket)));
+        var (began, isSingle) = (buckets.Now, routed.Length == 1 && !request.FollowsAllBuckets);
+        var planner = new StartPlanner(request.Range, point, bucket => Hold(held, bucket)) { FollowsAllBuckets = !isSingle };
 
         // An initial list must include every write that was acknowledged before the call, because the caller may have made some of them.
         var isFresh = request.From is null && request.Initial;
@@ -149,7 +154,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             var proven = held.Count;
             await AwaitProofAsync([.. held.Values], isFresh ? began : null, began + OpenTimeout, cancellationToken);
             var starts = planner.Plan(routed);
-            if (held.Count > proven && (point is not null || routed.Length == 1 || generation < AwaitedGenerations))
+            if (held.Count > proven && (point is not null || isSingle || generation < AwaitedGenerations))
             {
                 continue;
             }

@@ -164,7 +164,7 @@ internal static class HistoryCodec
 
     private static Lineage ReadLineage(ref WireReader reader)
     {
-        var foundingBits = reader.Count("founding bits", 1, HashRange.MaxBits - 1);
+        var foundingBits = reader.Count("founding bits", 0, HashRange.MaxBits - 1);
         var revisions = new Revision[reader.Count("splits", 1, HashRange.MaxBits - foundingBits)];
         for (var i = 0; i < revisions.Length; i++)
         {

@@ -72,7 +72,8 @@ internal sealed class Caller(VirtualCluster cluster, int datacenter, Fronts fron
 
     public async Task<LockToken> LockAsync(StoreKey lockName) => (await ExecuteAsync(LockOf(lockName))).Value;
 
-    public AcquireLockRequest LockOf(StoreKey lockName) => new("default", lockName, TimeSpan.FromHours(1), NewIdentity(lockName.GetText()), Time);
+    public AcquireLockRequest LockOf(StoreKey lockName, string keyspace = "default") =>
+        new(keyspace, lockName, TimeSpan.FromHours(1), NewIdentity(lockName.GetText()), Time);
 
     public async Task<LeaseId> GrantAsync(int number = 0) => (await ExecuteAsync(GrantOf(number))).Value;
 

@@ -9,6 +9,9 @@ internal sealed class DistantStore : IDisposable
     /// <summary>A keyspace with one bucket, as etcd and Consul use.</summary>
     public const string OneBucket = "one";
 
+    /// <summary>A growing keyspace that uses one bucket.</summary>
+    public const string Growing = "growing";
+
     public static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(150);
 
     private readonly Fronts[] _fronts;
@@ -20,6 +23,7 @@ internal sealed class DistantStore : IDisposable
         // The table counts round trips, so the window of TCP must not limit the bandwidth.
         Cluster.Network.WindowBytes = 64 << 20;
         Cluster.PutKeyspace(new KeyspaceWish(OneBucket) { Buckets = 1 });
+        Cluster.PutKeyspace(new KeyspaceWish(Growing));
         Cluster.AwaitDisks();
         _fronts = [.. Cluster.Numbers.Select(at =>
             Cluster.Run(at, () => Task.FromResult(new Fronts(Cluster[at].Store, Cluster.ProcessOf(at), Cluster.LogOf(at)))))];

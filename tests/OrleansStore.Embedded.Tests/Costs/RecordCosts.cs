@@ -40,6 +40,17 @@ internal static class RecordCosts
         new("put with a new lease", "Commit", 3, 3, c => PutLeasedAsync(c, 1)),
         new("20 puts with a new lease", "Commit", 3, 3, c => PutLeasedAsync(c, 20)),
         new("128 puts with a new lease", "Commit", 3, 3, c => PutLeasedAsync(c, 128)) { IsHeavy = true },
+        new("one bucket in use: put under a lock", "Commit", 1, 1, async c =>
+        {
+            var held = await c.ExecuteAsync(c.LockOf(c.Key(1), DistantStore.Growing), DistantStore.Growing);
+            var put = Transaction.Of(Operation.Put(c.Key(), default), Guard.HoldsLock(held.Value));
+            await c.MeasureAsync(new CommitRequest(put, default), DistantStore.Growing);
+        }),
+        new("one bucket in use: put with a new lease", "Commit", 1, 1, async c =>
+        {
+            var lease = (await c.ExecuteAsync(c.GrantOf(0), DistantStore.Growing)).Value;
+            await c.MeasureAsync(new CommitRequest(Transaction.Of(Operation.Put(c.Key(), default, owner: lease.Owner)), default), DistantStore.Growing);
+        }),
         new("etcd or Consul: put", "Ordered", 1, 1, c => c.MeasureAsync(OrderedPuts(c, 1), DistantStore.OneBucket)),
         new("etcd or Consul: 128 puts", "Ordered", 1, 1, c => c.MeasureAsync(OrderedPuts(c, 128), DistantStore.OneBucket)),
         new("etcd or Consul: range of 1,000", "ReadRange", 1, 1, c =>

@@ -16,7 +16,6 @@ internal sealed class SimCluster : IDisposable
 {
     public const int BucketCount = 8;
 
-    private const byte Doublings = 2;
     private const int Spares = 3;
 
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(25);
@@ -72,7 +71,13 @@ internal sealed class SimCluster : IDisposable
     /// <summary>The keyspace whose records the checkers follow. Every value in it has a mark (<see cref="SimMarks"/>).</summary>
     public string WorkKeyspace { get; }
 
-    public int FoundingBuckets => Faults.Uses(SimFeatures.Splits) ? BucketCount >> Doublings : BucketCount;
+    /// <summary>Whether the work keyspace is a growing one, as in half of the runs with splits. It still ends with <see cref="BucketCount"/> buckets.</summary>
+    public bool Grows => Faults.Uses(SimFeatures.Splits) && Faults.Seed % 2 == 1;
+
+    public int FoundingBuckets => Grows ? 1 : Faults.Uses(SimFeatures.Splits) ? 2 : BucketCount;
+
+    /// <summary>The count with which the work keyspace is created.</summary>
+    public int? NamedBuckets => Grows ? null : FoundingBuckets;
 
     /// <summary>The buckets of <see cref="WorkKeyspace"/> after all its splits. The checkers assign a key to its final bucket from the start.</summary>
     public ImmutableArray<BucketId> Buckets { get; private set; } = [];
@@ -165,13 +170,14 @@ internal sealed class SimCluster : IDisposable
     {
         if (WorkKeyspace != Keyspace.DefaultName)
         {
-            Machines.PutKeyspace(new KeyspaceWish(WorkKeyspace) { Buckets = FoundingBuckets });
+            Machines.PutKeyspace(new KeyspaceWish(WorkKeyspace) { Buckets = NamedBuckets });
         }
 
         _work = PlacementOf(WorkKeyspace);
         if (Faults.Uses(SimFeatures.Splits))
         {
-            _work = PlacementMap.Create(Placement.Topology.AmendWithPlan(_work.Keyspace, new(Doublings, Doublings, 0, 0))).In(_work.Keyspace)!;
+            var doublings = (byte)int.Log2(BucketCount / FoundingBuckets);
+            _work = PlacementMap.Create(Placement.Topology.AmendWithPlan(_work.Keyspace, new(doublings, doublings, 0, 0) { Grows = Grows })).In(_work.Keyspace)!;
         }
 
         Buckets = [.. _work.Buckets];
@@ -231,6 +237,7 @@ internal sealed class SimCluster : IDisposable
         Spares = Faults.Uses(SimFeatures.Silos | SimFeatures.Datacenters) ? Spares + (Faults.Uses(SimFeatures.SmallDisks) ? 1 : 0) : 0,
         ReplicationFactor = Faults.ReplicationFactor,
         BucketCount = buckets,
+        AutomaticBuckets = Grows && WorkKeyspace == Keyspace.DefaultName,
         Latency = Faults.Latency,
         Router = Faults.Router,
         Gate = new SimGate(this, Faults.Seed),

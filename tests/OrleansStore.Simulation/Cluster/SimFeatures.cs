@@ -27,7 +27,7 @@ internal enum SimFeatures : long
     /// <summary>The memory budgets are so small that nearly everything is in tables.</summary>
     Tables = 1L << 8,
 
-    /// <summary>The work keyspace doubles up to twice, and other keyspaces once.</summary>
+    /// <summary>The work keyspace doubles until it has eight buckets, and other keyspaces once.</summary>
     Splits = 1L << 9,
 
     /// <summary>The work keyspace has the policy of local reads, so its followers hold read leases.</summary>

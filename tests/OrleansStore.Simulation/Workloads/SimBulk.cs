@@ -27,7 +27,7 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
     /// <summary>Stores the first records before the faults, which would prevent most of these writes.</summary>
     public override void Prepare()
     {
-        var spec = new KeyspaceWish(Name) { Buckets = 2 };
+        var spec = new KeyspaceWish(Name) { Buckets = Cluster.Grows ? null : 2 };
         Cluster.Machines.PutKeyspace(Cluster.Faults.Uses(SimFeatures.Policies) ? spec with { Policy = new SimPolicies(Cluster).Draw().Policy } : spec);
         var writes = World.Outside.Start(() => Task.WhenAll(Enumerable.Range(8, 16).Select(KeepAsync)));
         Cluster.Checks.Supervise(writes);

@@ -85,6 +85,11 @@ internal static class AdministrationCalls
             json.WriteNumber("buckets"u8, buckets);
         }
 
+        if (options.BucketsInUse is { } inUse)
+        {
+            json.WriteNumber("bucketsInUse"u8, inUse);
+        }
+
         if (options.Primary is { } primary)
         {
             json.WriteString("primary"u8, primary);
@@ -103,6 +108,7 @@ internal static class AdministrationCalls
         {
             FollowsCallers = answer.FollowsCallers,
             IsRestoring = answer.State == KeyspaceAnswer.Restoring,
+            BucketsInUse = answer.BucketsInUse,
             SplittingTo = answer.SplittingTo,
             Policy = answer.ToPolicy(),
             Usage = answer is { Bytes: { } bytes, Records: { } records }

@@ -31,8 +31,12 @@ internal sealed class BucketSettings(BucketLimits limits, ushort featureLevel = 
             case RaiseFeatureLevelCommand raise:
                 FeatureLevel = Math.Max(FeatureLevel, raise.Level);
                 break;
-            case SetPolicyCommand { Policy: var policy, Versions: var versions } when policy.Epoch > Policy.Epoch:
-                Policy = new BucketPolicy(policy.Epoch, policy.DefaultTimeToLive, policy.HistoryAge, policy.HistoryBytes) { Versions = versions };
+            case SetPolicyCommand { Policy: var policy, Versions: var versions, SlotBits: var slotBits } when policy.Epoch > Policy.Epoch:
+                Policy = new BucketPolicy(policy.Epoch, policy.DefaultTimeToLive, policy.HistoryAge, policy.HistoryBytes)
+                {
+                    Versions = versions,
+                    SlotBits = slotBits,
+                };
                 break;
             case SetLogOnlyReplicasCommand { Members: var (witness, held, unfilled) }:
                 var members = new StatelessMembers(witness, held, unfilled);

@@ -33,6 +33,9 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
 
     public HistoryLog History { get; private init; } = new();
 
+    /// <summary>The records of the same state, which know its splits.</summary>
+    public RecordTable? Records { private get; set; }
+
     /// <summary>Whether a command has begun and not ended. It stays true if the command throws.</summary>
     public bool IsApplying { get; private set; }
 
@@ -206,6 +209,18 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
             }
         }
 
-        new HistoryRetention(settings).Trim(History, Time);
+        new HistoryRetention(settings, CountSlots()).Trim(History, Time);
+    }
+
+    // A split lowers the limit only when it has left the history itself. Otherwise it would end the watches that have yet to read the older events.
+    private int CountSlots()
+    {
+        var passed = 0;
+        foreach (var split in settings.Policy.SlotBits > 0 && Records?.Own.Lineage is { } lineage ? lineage.Revisions : [])
+        {
+            passed += split <= History.Compacted ? 1 : 0;
+        }
+
+        return settings.Policy.SlotsAfter(passed);
     }
 }

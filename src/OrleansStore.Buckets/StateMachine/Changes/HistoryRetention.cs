@@ -3,7 +3,9 @@ using OrleansStore.Buckets.History;
 namespace OrleansStore.Buckets.StateMachine.Changes;
 
 /// <summary>Decides how much of its history a bucket keeps, from its limits, policy and feature level.</summary>
-internal readonly struct HistoryRetention(BucketSettings settings)
+/// <param name="settings">The settings of the bucket.</param>
+/// <param name="slots">The factor of both limits, which is above 1 only in a growing keyspace.</param>
+internal readonly struct HistoryRetention(BucketSettings settings, int slots)
 {
     // The default limits allow about one event per this many bytes of history. A policy with more bytes keeps that ratio.
     private const int BytesPerEvent = 400;
@@ -16,13 +18,13 @@ internal readonly struct HistoryRetention(BucketSettings settings)
 
     private TimeSpan MaxAge => settings.Policy.HistoryAge > TimeSpan.Zero ? settings.Policy.HistoryAge : StoreLimits.MaxHistoryAge;
 
-    private int MaxEvents => (int)Math.Clamp(settings.Policy.HistoryBytes / BytesPerEvent, settings.Limits.MaxHistoryEvents, int.MaxValue);
+    private int MaxEvents => (int)Math.Min(slots * Math.Max(settings.Policy.HistoryBytes / BytesPerEvent, settings.Limits.MaxHistoryEvents), int.MaxValue);
 
     // From feature level 2, an event includes the previous record. That doubles its counted size, although the record is usually shared with an earlier event.
     // A change of the largest value must also stay until watches have read it.
-    private long MaxBytes => settings.Policy.HistoryBytes > 0 ? settings.Policy.HistoryBytes
+    private long MaxBytes => slots * (settings.Policy.HistoryBytes > 0 ? settings.Policy.HistoryBytes
         : settings.FeatureLevel >= FeatureLevels.Coordination ? 4 * settings.Limits.MaxHistoryBytes
-        : settings.Limits.MaxHistoryBytes;
+        : settings.Limits.MaxHistoryBytes);
 
     // In a keyspace that sets the size of its history, recent changes may exceed that size by this factor. A large revision is then not dropped before
     // retries, paged reads and new watches have used it.

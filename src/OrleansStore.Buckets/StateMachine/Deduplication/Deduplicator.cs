@@ -6,7 +6,7 @@ using OrleansStore.Buckets.StateMachine.Changes;
 namespace OrleansStore.Buckets.StateMachine.Deduplication;
 
 /// <summary>Remembers the results of decided requests, in the table of sessions or of idempotency keys, according to the form of the request id.</summary>
-internal sealed class Deduplicator(BucketLimits limits, ChangeJournal journal, RecordTable records, SessionTable sessions, KeyTable keys)
+internal sealed class Deduplicator(BucketSettings settings, ChangeJournal journal, RecordTable records, SessionTable sessions, KeyTable keys)
 {
     /// <summary>Records a use of the request's session, if it has one.</summary>
     public void Touch(RequestIdentity identity)
@@ -34,8 +34,8 @@ internal sealed class Deduplicator(BucketLimits limits, ChangeJournal journal, R
     /// <param name="identity">The identity of the request.</param>
     /// <param name="content">The fingerprint of the request; null to accept any content.</param>
     public DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content) => identity.Id.Form == RequestIdForm.Session
-        ? sessions.Recall(identity, content, journal.Time, records.Own.Restore.Began)
-        : keys.Recall(identity.Id.Key!, content);
+        ? sessions.Recall(identity, content, journal.Time, records.Own.Restore.Began, settings.Policy.CountFactor)
+        : keys.Recall(identity.Id.Key!, content, settings.Policy.CountFactor);
 
     /// <summary>Returns the result for a request that is not new.</summary>
     public WriteResult Answer(DeduplicationLookup lookup) => lookup.Admission switch
@@ -77,7 +77,7 @@ internal sealed class Deduplicator(BucketLimits limits, ChangeJournal journal, R
     public bool MayHaveForgotten(RequestId id, WallTime? firstSent) => id.Form == RequestIdForm.Opaque && keys.MayHaveForgotten(firstSent ?? WallTime.Zero);
 
     /// <summary>Whether an unknown idempotency key that was made at a time may have been used already, here or in the store that a backup came from.</summary>
-    public bool IsTooOld(WallTime made, WallTime now) => now - made > limits.KeyRetention || made < records.Own.Restore.Began;
+    public bool IsTooOld(WallTime made, WallTime now) => now - made > settings.Limits.KeyRetention || made < records.Own.Restore.Began;
 
     /// <summary>Sets the number of slots that each table keeps free for pending results.</summary>
     public void Reserve(int sessionResults, int keyResults) => (sessions.Reserved, keys.Reserved) = (sessionResults, keyResults);

@@ -41,7 +41,8 @@ internal sealed class KeyTable(BucketLimits limits)
     /// <summary>Looks up a request without changing the table.</summary>
     /// <param name="key">The idempotency key.</param>
     /// <param name="content">The fingerprint of the request; null for an outcome query.</param>
-    public DeduplicationLookup Recall(string key, Fingerprint? content)
+    /// <param name="factor">The factor of the limit on keys.</param>
+    public DeduplicationLookup Recall(string key, Fingerprint? content, long factor)
     {
         Span<byte> text = stackalloc byte[RequestId.MaxKeyLength];
         text = text[..Encoding.ASCII.GetBytes(key, text)];
@@ -51,7 +52,7 @@ internal sealed class KeyTable(BucketLimits limits)
         }
 
         // Expired keys count until they are evicted. They cannot keep the table full for long, because each command can evict more keys than it adds.
-        return new DeduplicationLookup(_byText.Count + Reserved < limits.MaxKeys ? Admission.New : Admission.Throttled);
+        return new DeduplicationLookup(_byText.Count + Reserved < factor * limits.MaxKeys ? Admission.New : Admission.Throttled);
     }
 
     /// <summary>Whether an unknown request may have been decided and then evicted.</summary>

@@ -68,7 +68,8 @@ internal sealed class SessionTable(BucketLimits limits)
     /// <param name="content">The fingerprint of the request; null for an outcome query.</param>
     /// <param name="now">The applied time at which it would be decided.</param>
     /// <param name="restored">The time of the latest restore. An unknown session that is older may have been used in the store that was backed up.</param>
-    public DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content, WallTime now, WallTime restored)
+    /// <param name="factor">The factor of the limits on sessions and results.</param>
+    public DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content, WallTime now, WallTime restored, long factor)
     {
         var id = identity.Id;
         var answeredUpTo = identity.AnsweredUpTo;
@@ -90,12 +91,12 @@ internal sealed class SessionTable(BucketLimits limits)
         {
             return new DeduplicationLookup(Admission.Expired);
         }
-        else if (Count >= limits.MaxSessions)
+        else if (Count >= factor * limits.MaxSessions)
         {
             return new DeduplicationLookup(Admission.Throttled);
         }
 
-        var fits = id.Sequence - answeredUpTo <= (ulong)limits.MaxUnansweredPerSession && ResultCount + Reserved < limits.MaxSessionResults;
+        var fits = id.Sequence - answeredUpTo <= (ulong)limits.MaxUnansweredPerSession && ResultCount + Reserved < factor * limits.MaxSessionResults;
         return new DeduplicationLookup(fits ? Admission.New : Admission.Throttled);
     }
 
@@ -133,9 +134,11 @@ internal sealed class SessionTable(BucketLimits limits)
     /// <param name="identity">A request in a session.</param>
     /// <param name="now">The time that its command would have.</param>
     /// <param name="use">The used part of the keyspace's memory for sessions.</param>
-    public WriteStatus? FindShortage(RequestIdentity identity, WallTime now, double use)
+    /// <param name="factor">The factor of the limit on sessions.</param>
+    public WriteStatus? FindShortage(RequestIdentity identity, WallTime now, double use, long factor)
     {
-        if ((use < 0.5 && Count < limits.MaxSessions) || (_byLastUse.TryPeek(out _, out var oldest) && now - oldest.LastUse >= limits.SessionIdleTimeout))
+        if ((use < 0.5 && Count < factor * limits.MaxSessions)
+            || (_byLastUse.TryPeek(out _, out var oldest) && now - oldest.LastUse >= limits.SessionIdleTimeout))
         {
             return null;
         }

@@ -12,9 +12,11 @@ namespace OrleansStore.Buckets.StateMachine.Requests;
 /// <summary>Votes on this bucket's parts of cross-bucket transactions, and commits or aborts them.</summary>
 /// <remarks>A transaction commits if and only if all its buckets vote yes. Every vote is in a replicated log, so no coordinator is needed.</remarks>
 internal sealed class PartVoter(
-    ChangeJournal journal, Deduplicator requests, PartTable parts, PreparedLocks locks, KeyspaceSeal seal, Preconditions preconditions,
-    TransactionRunner transactions, BackupLoader loader, StepEffects effects)
+    BucketSettings settings, ChangeJournal journal, Deduplicator requests, PartTable parts, PreparedLocks locks, KeyspaceSeal seal,
+    Preconditions preconditions, TransactionRunner transactions, BackupLoader loader, StepEffects effects)
 {
+    private int MaxParts => settings.Policy.CountFactor * PartTable.MaxParts;
+
     /// <summary>Whether an earlier attempt of a part's request is prepared or answered.</summary>
     public bool Knows(TransactionPart part) => parts.IsPending(part.Identity.Id) || FindAnswer(part) is not null;
 
@@ -54,7 +56,7 @@ internal sealed class PartVoter(
             return Refuse(part.Id, isInTime, transactions.ReadAgain(part.Transaction, requests.Answer(lookup)));
         }
 
-        if (!isInTime || parts.Count >= PartTable.MaxParts)
+        if (!isInTime || parts.Count >= MaxParts)
         {
             // Do not vote, because an earlier vote may have been forgotten.
             return CreateVote(VoteStatus.None, new WriteResult(isInTime ? WriteStatus.Throttled : WriteStatus.RequestExpired, journal.Revision));
@@ -199,7 +201,7 @@ internal sealed class PartVoter(
 
     private Vote Refuse(PartId id, bool isInTime, WriteResult reason)
     {
-        if (isInTime && parts.Count >= 2 * PartTable.MaxParts)
+        if (isInTime && parts.Count >= 2 * MaxParts)
         {
             return CreateVote(VoteStatus.None, new WriteResult(WriteStatus.Throttled, journal.Revision));
         }

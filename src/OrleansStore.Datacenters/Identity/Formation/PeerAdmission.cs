@@ -65,7 +65,8 @@ internal sealed class PeerAdmission(FormationState state, LocalHistory history, 
     /// </summary>
     private string SuggestSettings(PeerIdentity peer)
     {
-        if (state.Own.Phase != FormationPhase.Empty || !peer.HoldsStore || !BucketCount.TryCreate(peer.BucketCount, out _))
+        var grows = peer.BucketCount == PeerIdentity.AutomaticBuckets;
+        if (state.Own.Phase != FormationPhase.Empty || !peer.HoldsStore || !(grows || BucketCount.TryCreate(peer.BucketCount, out _)))
         {
             return string.Empty;
         }
@@ -73,12 +74,13 @@ internal sealed class PeerAdmission(FormationState state, LocalHistory history, 
         var datacenters = state.Topology.Datacenters;
         foreach (var primary in datacenters.Select(datacenter => datacenter.Id).Prepend(DatacenterId.None))
         {
-            var created = Topology.Create(new TopologyDraft { Datacenters = datacenters, BucketCount = peer.BucketCount, PrimaryDatacenter = primary });
+            var draft = new TopologyDraft { Datacenters = datacenters, PrimaryDatacenter = primary, DefaultGrows = grows };
+            var created = Topology.Create(grows ? draft : draft with { BucketCount = peer.BucketCount });
             if (created.Hash == peer.TopologyHash)
             {
                 var name = state.Topology.Find(primary)?.Name;
-                return $"; the store was created with --buckets {peer.BucketCount}{(name is null ? ", and without --primary" : $" --primary {name}")}: " +
-                    $"start {state.Own.Name} with the same settings";
+                return $"; the store was created with --buckets {PeerIdentity.DescribeBuckets(peer.BucketCount)}" +
+                    $"{(name is null ? ", and without --primary" : $" --primary {name}")}: start {state.Own.Name} with the same settings";
             }
         }
 

@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Peers;
 using OrleansStore.Storage;
 
@@ -74,13 +75,18 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         var placement = topology.Placement;
         if (!ReferenceEquals(placement, _placement) && FindPolicy(_placement = placement) is var (rules, changed))
         {
-            replica.Policy = new BucketPolicy(changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes) { Versions = rules.Versions };
+            replica.Policy = new BucketPolicy(changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes)
+            {
+                Versions = rules.Versions,
+                SlotBits = placement.In(bucket.Keyspace) is { Grows: true } map ? (byte)(int.Log2(SplitPlan.Slots) - map.FoundingCount.Log2) : (byte)0,
+            };
             replica.AwaitsAllVoters = rules.AwaitsAllVoters;
         }
     }
 
     private (KeyspaceRules Rules, Epoch Changed)? FindPolicy(PlacementMap placement) =>
-        bucket.Keyspace == KeyspaceId.Default ? placement.Topology.KeyspaceSet.Default
+        bucket.Keyspace == KeyspaceId.Default && placement.Grows ? (placement.Topology.RulesOf(null), placement.Topology.LastChangeOf(null))
+        : bucket.Keyspace == KeyspaceId.Default ? placement.Topology.KeyspaceSet.Default
         : placement.KeyspaceOf(bucket) is { } keyspace ? (keyspace.Rules, keyspace.Changed)
         : null;
 

@@ -160,7 +160,12 @@ internal sealed class BucketHost : IThreadPoolWorkItem, IRequestHost
     }
 
     /// <summary>Runs the scheduled turn.</summary>
-    void IThreadPoolWorkItem.Execute() => RunTurn(TurnCause.Inputs, heartbeats: null);
+    void IThreadPoolWorkItem.Execute()
+    {
+        var began = _clock.Now;
+        RunTurn(TurnCause.Inputs, heartbeats: null);
+        Mailbox.CountTurn(_clock.Now - began);
+    }
 
     private void RunTurn(TurnCause cause, HeartbeatBatch? heartbeats, in RaftMessage heartbeat = default)
     {

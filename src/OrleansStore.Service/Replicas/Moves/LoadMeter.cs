@@ -17,6 +17,9 @@ internal sealed class LoadMeter(
     // Sixty samples cover five minutes.
     private const int MaxSamples = 60;
     private const int SamplesOfJoin = 3;
+
+    // With fewer processors, the other work of a silo leaves none free for a second bucket.
+    private const int ProcessorsToShare = 4;
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RecentTime = TimeSpan.FromHours(1);
 
@@ -48,7 +51,7 @@ internal sealed class LoadMeter(
                     last = hasArrived ? new(total, [], Rate: 0, clock.Now + RecentTime) : new(total, new(new float[_samplesSinceStart]), Rate: 0, default);
                 }
 
-                samples[host.Bucket] = last.Add(total, elapsed);
+                samples[host.Bucket] = last.Add(total, elapsed) with { Turns = last.Turns.Add(clock.Now, host.Mailbox.TurnTime, status.Splits) };
             }
         }
 
@@ -81,6 +84,13 @@ internal sealed class LoadMeter(
         };
     }
 
+    /// <inheritdoc cref="ReplicaLoad.IsBusy"/>
+    public bool IsBusy(BucketId bucket) =>
+        _samples.GetValueOrDefault(bucket).Turns.IsBusy && hosts.StatusOf(bucket)?.Role == RaftRole.Leader
+        && (Environment.ProcessorCount >= ProcessorsToShare || HasSibling(topology.Placement.Topology));
+
+    private bool HasSibling(Topology store) => store.Silos.Count(silo => silo.Datacenter == store.HomeOf(topology.Local)) > 1;
+
     private bool HasArrivedSinceStart(BucketId bucket) => !storage.FoundAtStart.ContainsKey(bucket) && !topology.HasFoundingIncarnation(bucket);
 
     private ReplicaLoad Measure(PlacementMap placement, BucketId bucket, Dictionary<BucketId, LogIndex> commits)
@@ -96,6 +106,7 @@ internal sealed class LoadMeter(
             SplitLacksSpace = status is { SplitLacksSpace: true },
             LacksSpace = Array.Exists(halves, snapshots.LacksSpaceFor),
             Leads = status?.Role == RaftRole.Leader,
+            IsBusy = IsBusy(bucket) && sample.Turns.Splits == placement.RangeOf(bucket).Splits,
             IsRecent = sample == default ? HasArrivedSinceStart(bucket) : clock.Now < sample.RecentUntil,
             IsArriving = placement.LearnersOf(bucket).Contains(topology.Local)
                 ? commits.GetValueOrDefault(bucket) == LogIndex.None
@@ -107,6 +118,8 @@ internal sealed class LoadMeter(
     /// <summary>The successive samples of a replica share the queue of its latest rates, which only ticks use.</summary>
     private readonly record struct Sample(long Total, Queue<float> Rates, float Rate, MonotonicTime RecentUntil)
     {
+        public TurnShare Turns { get; init; }
+
         public Sample Add(long total, TimeSpan elapsed)
         {
             if (Rates.Count == MaxSamples)

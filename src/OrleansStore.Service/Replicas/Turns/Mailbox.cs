@@ -15,6 +15,7 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
     // 1 while a turn runs or is scheduled. The thread that sets it owns the state of the bucket.
     private int _isTurnReserved;
     private int _queuedRequests;
+    private long _turnTicks;
 
     /// <summary>Whether the mailbox is empty. This takes no lock, because every turn ends with it, even that of a heartbeat.</summary>
     public bool IsEmpty => Count == 0;
@@ -27,6 +28,9 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
 
     /// <summary>The number of requests since the start. Only the holder of the turn changes it.</summary>
     public long ProcessedRequests { get; private set; }
+
+    /// <summary>The time that the scheduled turns have taken since the start.</summary>
+    public TimeSpan TurnTime => new(Interlocked.Read(ref _turnTicks));
 
     /// <summary>Adds an input, and schedules a turn unless one is running or scheduled.</summary>
     public void Post(HostInput input)
@@ -56,6 +60,8 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
         Interlocked.Increment(ref _queuedRequests);
         return true;
     }
+
+    public void CountTurn(TimeSpan time) => Interlocked.Add(ref _turnTicks, time.Ticks);
 
     public void CountProcessedRequest()
     {

@@ -59,7 +59,7 @@ internal sealed class PrefixDeleter(
         else
         {
             position = DeletionPosition.Begin(request.Id ?? environment.CreateRequestKey().Key!, buckets, GroupSize);
-            if (request.Expected is { } expected && buckets == 1 && expected <= StoreLimits.MaxRangeRecords)
+            if (request.Expected is { } expected && (deletion.IsInOneBucket || routes.Map.HasOneOrder) && expected <= StoreLimits.MaxRangeRecords)
             {
                 // One command can delete all records, so it checks the expected count itself.
                 expectedByCommand = expected;

@@ -34,6 +34,7 @@ internal sealed class KeyspaceWriter(
             var (id, result) = await (plan.Split is { } split
                 ? transactions.TransactAsync(split, callersId, context, clock, cancellationToken)
                 : buckets.WriteAsync(new PendingWrite(plan.Transaction, routes.ToLeader(plan.Map, plan.Bucket), context, clock), callersId));
+            result = plan.HidesRevision && result.Status is WriteStatus.Applied or WriteStatus.NotFound ? result with { Revision = Revision.None } : result;
             return new(routes.Map == plan.Map && plan.Keyspaces is null ? plan.Bucket : FindPresentBucket(plan), id, result);
         }
         catch (BucketSplitException)

@@ -16,16 +16,17 @@ internal sealed class WatchOpener(RouterEnvironment environment, KeyspaceRoutes 
             throw new StoreException(ErrorCode.Unavailable, "This store does not support watches.");
         }
 
+        request = StaysTogether(request.Range) ? request : request with { FollowsAllBuckets = true };
         var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(routes.Map, request.Range), cancellationToken), cancellationToken);
         return request.IncludePrevious ? WithPreviousAsync(events, request.IncludeValues, cancellationToken) : events;
     }
 
-    /// <summary>Returns the bucket of a range for which <see cref="RequireRevisionsAsync"/> has completed.</summary>
-    public BucketId BucketOf(KeyRange range) => BucketsOf(routes.Map, range)[0];
+    /// <summary>Returns the bucket, or in a growing keyspace the slot, of a range for which <see cref="RequireRevisionsAsync"/> has completed.</summary>
+    public BucketId BucketOf(KeyRange range) => BucketsOf(routes.Map.Slots, range)[0];
 
     /// <summary>Completes if requests can name revisions of a range: its keys share a bucket, and the store is at feature level 3.</summary>
     /// <exception cref="StoreException"><see cref="ErrorCode.CrossBucket"/> or <see cref="ErrorCode.NotUpgraded"/>.</exception>
-    public ValueTask RequireRevisionsAsync(KeyRange range, CancellationToken cancellationToken) => BucketsOf(routes.Map, range).Length > 1
+    public ValueTask RequireRevisionsAsync(KeyRange range, CancellationToken cancellationToken) => !StaysTogether(range)
         ? throw new StoreException(
             ErrorCode.CrossBucket,
             "A revision belongs to one bucket, but these keys are spread over all buckets. " +
@@ -68,6 +69,8 @@ internal sealed class WatchOpener(RouterEnvironment environment, KeyspaceRoutes 
             yield return whole is null ? next : next with { Changes = whole.Reduce(includeValues, includePrevious: true) };
         }
     }
+
+    private bool StaysTogether(KeyRange range) => range.IsOneKey || ScanRun.StaysTogether(routes.Map, new ScanRequest(range.Namespace, range.CommonPrefix));
 
     private static ImmutableArray<BucketId> BucketsOf(PlacementMap map, KeyRange range) => range.IsOneKey
         ? [map.BucketOf(range.Namespace, range.Start.Span)]

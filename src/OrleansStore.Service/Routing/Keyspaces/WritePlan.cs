@@ -17,6 +17,12 @@ internal readonly struct WritePlan(
     /// <summary>Whether the write ends with <see cref="WriteStatus.NotLeader"/>, and without effect, if a split has divided its keys.</summary>
     public bool NeedsOneBucket { get; init; }
 
+    /// <summary>Whether the keys are in a growing keyspace, where a later doubling divides them if none has yet.</summary>
+    public bool SpansSlots { get; init; }
+
+    /// <summary>Whether the changes have no common revision after those doublings, so that callers must not come to rely on one.</summary>
+    public bool HidesRevision { get; init; }
+
     public Transaction Transaction => transaction;
 
     /// <summary>The bucket that the reply names: the only one that is changed, or else the first.</summary>

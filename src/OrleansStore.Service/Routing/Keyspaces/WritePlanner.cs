@@ -33,7 +33,14 @@ internal static class WritePlanner
         }
 
         var split = ShareBucket(map, transaction, out var bucket) ? null : SplitTransaction.Create(router.Routes, transaction);
-        return new WritePlan(router, map, transaction, bucket, split, keyspaces: null);
+        if (!map.Grows || transaction.Guards.Length + transaction.Operations.Length + (transaction.HasOtherwise ? 1 : 0) == 1
+            || ShareBucket(map.Slots, transaction, out _))
+        {
+            return new WritePlan(router, map, transaction, bucket, split, keyspaces: null);
+        }
+
+        SplitTransaction.RequireDivisible(transaction);
+        return new WritePlan(router, map, transaction, bucket, split, keyspaces: null) { SpansSlots = true, HidesRevision = !ChangesOneSlot(map, transaction) };
     }
 
     /// <summary>Plans a transaction whose steps, or whose locks, may be in other keyspaces.</summary>
@@ -66,7 +73,10 @@ internal static class WritePlanner
         }
 
         var split = SplitTransaction.Create(name => RouterOf(name).Map, transaction);
-        return new WritePlan(entry, entry.Map, split.Whole, split.Shares[0].Bucket, split, parts);
+        return new WritePlan(entry, entry.Map, split.Whole, split.Shares[0].Bucket, split, parts)
+        {
+            HidesRevision = Array.Exists(parts, static part => part.Router.Map.Grows && !part.Steps.IsReadOnly && !ChangesOneSlot(part.Router.Map, part.Steps)),
+        };
 
         KeyspaceRouter RouterOf(string? name) => routers.Find(each => each.Name == name).Router;
     }
@@ -90,6 +100,9 @@ internal static class WritePlanner
         ImmutableArray<Operation> Select(ImmutableArray<Operation> branch) =>
             [.. branch.Where(operation => isHere(operation.Keyspace)).Select(static operation => operation.In(null))];
     }
+
+    private static bool ChangesOneSlot(PlacementMap map, Transaction transaction) => transaction.AllOperations.Where(static step => !step.IsRead)
+        .Select(step => map.Slots.BucketOf(step.Key.Namespace, step.Key.Bytes.Span)).Distinct().Take(2).Count() == 1;
 
     /// <summary>Whether all keys of a transaction are in one bucket.</summary>
     /// <param name="map">The placement of the keys.</param>
@@ -117,7 +130,7 @@ internal static class WritePlanner
         void Join(StoreKey key, KeyRange? range, bool isRange)
         {
             // Keys are spread by hash: without a partition key a range lies in all buckets.
-            if (isRange && range?.IsOneKey != true && map.BucketCount.Value > 1 && !KeyHash.IsFixedBy(key.Namespace, (range?.CommonPrefix ?? key.Bytes).Span))
+            if (isRange && range?.IsOneKey != true && !map.HasOneOrder && !KeyHash.IsFixedBy(key.Namespace, (range?.CommonPrefix ?? key.Bytes).Span))
             {
                 throw new StoreException(
                     ErrorCode.CrossBucket,

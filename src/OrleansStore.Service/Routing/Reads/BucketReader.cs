@@ -160,7 +160,7 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
     // In a keyspace with one bucket, the revision of a read is that of the keyspace, which the etcd and Consul fronts report.
     private ReadTracker Track(PlacementMap map, StoreKey key, ReadConsistency consistency) => new(key, consistency, environment.Options)
     {
-        IgnoresOtherKeys = map.BucketCount.Value > 1 && environment.Client.FeatureFloor >= FeatureLevels.Trimming,
+        IgnoresOtherKeys = !map.HasOneOrder && environment.Client.FeatureFloor >= FeatureLevels.Trimming,
     };
 
     private void RecordLeaderPosition(BucketId bucket, ReadConsistency consistency, MonotonicTime sentAt, ReadStatus status, LogIndex applied)

@@ -80,7 +80,7 @@ internal sealed class KeyspaceScanner(RouterEnvironment environment, KeyspaceRou
             throw new StoreException(ErrorCode.BadRequest, $"The requested time {request.Moment.Time} is in the future.");
         }
 
-        if (request.Moment.Revision != Revision.None && ScanRun.BucketsOf(routes.Map, request).Length > 1)
+        if (request.Moment.Revision != Revision.None && !ScanRun.StaysTogether(routes.Map, request))
         {
             throw new StoreException(
                 ErrorCode.CrossBucket,

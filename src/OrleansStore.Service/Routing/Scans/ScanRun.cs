@@ -67,13 +67,15 @@ internal sealed class ScanRun(
 
     private async ValueTask<ScanReply> RunAsync(ImmutableArray<BucketId> buckets, ReadOnlyMemory<byte>? bound = null)
     {
-        if (buckets.Length == 1)
+        // The one bucket of a growing keyspace must not report what the first doubling would take away.
+        var hasRevision = buckets.Length == 1 && (!map.Grows || StaysTogether(map, request));
+        if (hasRevision || (buckets.Length == 1 && !request.IncludeTotals))
         {
             var page = await ReadAsync(buckets[0], request);
             return new ScanReply(page.Status, page.Records, page.Next)
             {
                 RetryAfter = page.RetryAfter,
-                Revision = page.Revision,
+                Revision = hasRevision ? page.Revision : Revision.None,
                 Oldest = page.Oldest,
                 Totals = page.Totals,
                 CountedAt = page.Totals is null ? null : page.Revision,
@@ -121,6 +123,12 @@ internal sealed class ScanRun(
         var start = request.Start.Span.SequenceCompareTo(request.Prefix.Span) > 0 ? request.Start.Span : request.Prefix.Span;
         return !request.End.IsEmpty && request.End.Span.SequenceCompareTo(start) <= 0;
     }
+
+    /// <summary>Whether a range is in one bucket, and a keyspace that grows does not divide it either.</summary>
+    /// <remarks>Only the keepers of files ask for ranges of contents. They ask for those of a bucket, and follow its splits themselves.</remarks>
+    internal static bool StaysTogether(PlacementMap map, ScanRequest request) =>
+        map.HasOneOrder || KeyHash.IsFixedBy(request.Namespace, request.Prefix.Span) || new KeyRange(request.Namespace, request.Start, request.End).IsOneKey
+        || (request.Namespace == NamespaceId.Contents && BucketsOf(map, request).Length == 1);
 
     /// <summary>The buckets that may hold records of the range.</summary>
     internal static ImmutableArray<BucketId> BucketsOf(PlacementMap map, ScanRequest request)

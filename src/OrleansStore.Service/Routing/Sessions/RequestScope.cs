@@ -4,6 +4,9 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Placement;
+using OrleansStore.Placement.Hashing;
+using OrleansStore.Placement.Keyspaces;
 
 namespace OrleansStore.Service.Routing.Sessions;
 
@@ -28,6 +31,11 @@ internal readonly record struct RequestScope(ulong UserId)
 
     /// <summary>Returns the scope of the user that the principal had when it was authenticated. The mode does not matter.</summary>
     public static RequestScope Of(ClaimsPrincipal principal) => new(InternalPrincipal.UserIdOf(principal));
+
+    /// <summary>Returns the scope of the puts of a batch in one slot of a growing keyspace. It applies before the scope of the user.</summary>
+    /// <remarks>Several slots share a bucket, which remembers one result for each id. The scope is that of the user id 2^63 - 1 - slot.</remarks>
+    public static RequestScope OfSlot(StoreKey key) =>
+        new((ulong)long.MaxValue - KeyHash.Of(key.Namespace, key.Bytes.Span).BucketOf(new BucketCount(SplitPlan.Slots)).Number);
 
     public RequestIdentity Apply(RequestIdentity identity) => new(Apply(identity.Id), identity.AnsweredUpTo);
 

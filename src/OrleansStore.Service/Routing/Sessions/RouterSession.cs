@@ -17,6 +17,8 @@ internal sealed class RouterSession(SessionId id, SessionId scopedId, MonotonicT
     /// <summary>Whether a write ended with an unknown outcome. Its number is never marked as answered, so that the bucket remembers the outcome.</summary>
     public bool HasUnknown { get; private set; }
 
+    public MonotonicTime Created { get; } = now;
+
     /// <summary>A lower bound for the last use of the session in the bucket's log; its creation time if it was never used.</summary>
     public MonotonicTime LastUse { get; private set; } = now;
 

@@ -31,14 +31,15 @@ internal sealed class SessionPool(RequestScope scope, RateLimiter allowance, Rou
     /// <summary>Takes a sequence number for one write.</summary>
     /// <param name="now">The engine's clock.</param>
     /// <param name="wall">The wall clock, which a new session's id holds.</param>
+    /// <param name="limitsAge">Whether to retire old sessions even if they are in use, because an outcome query opens another one of the same age.</param>
     /// <returns>Null if all windows are full and no session may be created now.</returns>
-    public WriteTicket? TryTake(MonotonicTime now, WallTime wall)
+    public WriteTicket? TryTake(MonotonicTime now, WallTime wall, bool limitsAge = false)
     {
         lock (_lock)
         {
             for (var i = _sessions.Count - 1; i >= 0; i--)
             {
-                if (now - _sessions[i].LastUse >= options.SessionRenewal)
+                if (now - (limitsAge ? _sessions[i].Created : _sessions[i].LastUse) >= options.SessionRenewal)
                 {
                     _sessions.RemoveAt(i);
                 }

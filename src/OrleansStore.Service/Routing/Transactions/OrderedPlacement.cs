@@ -7,10 +7,11 @@ namespace OrleansStore.Service.Routing.Transactions;
 internal static class OrderedPlacement
 {
     /// <exception cref="StoreException">The keys, ranges and leases of the transaction are not all in one bucket.</exception>
-    public static BucketId BucketOf(PlacementMap map, OrderedTransaction transaction) => FindBucket(map, transaction) ?? throw new StoreException(
-        ErrorCode.CrossBucket,
-        "The keys, ranges and leases of this transaction must be in one bucket. Use a keyspace with one bucket, or begin all keys and "
-        + "ranges with the same partition key in braces, such as {cart-7}/.");
+    public static BucketId BucketOf(PlacementMap map, OrderedTransaction transaction) =>
+        (map.Slots == map || FindBucket(map.Slots, transaction) is not null) && FindBucket(map, transaction) is { } only ? only : throw new StoreException(
+            ErrorCode.CrossBucket,
+            "The keys, ranges and leases of this transaction must be in one bucket. Use a keyspace with one bucket, or begin all keys and "
+            + "ranges with the same partition key in braces, such as {cart-7}/.");
 
     /// <summary>Returns the bucket of a transaction of any form that had only one before a split; null if it has several now.</summary>
     public static BucketId? FindBucket(PlacementMap map, Transaction transaction) => transaction.Ordered is { } ordered ? FindBucket(map, ordered)
@@ -19,7 +20,7 @@ internal static class OrderedPlacement
 
     private static BucketId? FindBucket(PlacementMap map, OrderedTransaction transaction)
     {
-        if (map.BucketCount.Value == 1)
+        if (map.HasOneOrder)
         {
             return new BucketId(0) { Keyspace = map.Keyspace };
         }

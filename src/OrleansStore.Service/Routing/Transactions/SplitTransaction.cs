@@ -25,12 +25,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
     /// <exception cref="StoreException">As for one keyspace.</exception>
     public static SplitTransaction Create(Func<string?, PlacementMap> mapOf, Transaction transaction)
     {
-        if (transaction.AllOperations.Any(static step => !step.IsRead && step.Key.Namespace == NamespaceId.System))
-        {
-            throw new StoreException(
-                ErrorCode.CrossBucket, "A transaction over several buckets cannot acquire or release a lock, or grant or revoke a lease. Do that separately.");
-        }
-
+        RequireDivisible(transaction);
         var maps = new Dictionary<KeyspaceId, PlacementMap>();
         var buckets = new SortedDictionary<BucketId, (List<int> Guards, List<int> Operations, List<int> Otherwise)>();
         for (var i = 0; i < transaction.Guards.Length; i++)
@@ -63,6 +58,16 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
             }
 
             return places;
+        }
+    }
+
+    /// <exception cref="StoreException">The transaction uses a single-bucket feature.</exception>
+    public static void RequireDivisible(Transaction transaction)
+    {
+        if (transaction.AllOperations.Any(static step => !step.IsRead && step.Key.Namespace == NamespaceId.System))
+        {
+            throw new StoreException(
+                ErrorCode.CrossBucket, "A transaction over several buckets cannot acquire or release a lock, or grant or revoke a lease. Do that separately.");
         }
     }
 

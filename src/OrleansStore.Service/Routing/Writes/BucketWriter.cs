@@ -71,9 +71,18 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken)
     {
         using var clock = environment.StartClock(context, cancellationToken);
-        var tracker = new OutcomeTracker(RequestScope.Of(context.Principal).Apply(requestId), firstSent, environment.Options);
-        var outcome = await routes.CallOwnerAsync(key, tracker, context, clock);
+        var outcome = await SettleAsync(requestId);
+        if (routes.Map.Grows && outcome.Status is OutcomeStatus.NeverApplied or OutcomeStatus.Expired)
+        {
+            // The write may have been a put of a batch.
+            var ofBatch = await SettleAsync(RequestScope.OfSlot(key).Apply(requestId));
+            outcome = ofBatch.Status == OutcomeStatus.NeverApplied ? outcome : ofBatch;
+        }
+
         return new(routes.BucketOf(key), requestId, outcome);
+
+        ValueTask<OutcomeResult> SettleAsync(RequestId id) =>
+            routes.CallOwnerAsync(key, new OutcomeTracker(RequestScope.Of(context.Principal).Apply(id), firstSent, environment.Options), context, clock);
     }
 
     [AsyncMethodBuilder(typeof(PooledAsync<>))]
@@ -92,7 +101,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         var sessions = _sessions.Of(write.Plan.Bucket, scope, now);
         for (var renewals = 0; !sessions.AreRefused(now); renewals++)
         {
-            if (sessions.TryTake(now, environment.Wall) is not { } ticket)
+            if (sessions.TryTake(now, environment.Wall, limitsAge: routes.Map.Grows) is not { } ticket)
             {
                 if (scope.UserId != 0)
                 {

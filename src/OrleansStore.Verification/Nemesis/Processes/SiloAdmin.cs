@@ -95,7 +95,8 @@ internal sealed class SiloAdmin(IReadOnlyList<Uri> endpoints, ClusterSecurity se
             keyspaces ??= [.. await Store.ListKeyspacesAsync(cancellationToken: cancellationToken).ConfigureAwait(false)];
             foreach (var keyspace in keyspaces.Where(static each => each.Buckets > 1))
             {
-                await Store.SplitKeyspaceAsync(keyspace.Name, 2 * keyspace.Buckets, isDryRun: false, cancellationToken).ConfigureAwait(false);
+                var doubled = 2 * (keyspace.BucketsInUse ?? keyspace.Buckets);
+                await Store.SplitKeyspaceAsync(keyspace.Name, doubled, isDryRun: false, cancellationToken).ConfigureAwait(false);
             }
 
             return null;

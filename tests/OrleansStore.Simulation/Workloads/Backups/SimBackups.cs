@@ -48,7 +48,7 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
     {
         _target.Before = (action, _) => action == "write" ? World.Delay(World.Milliseconds(40)) : Task.CompletedTask;
         Cluster.Machines.PutKeyspace(new KeyspaceWish(Debits) { Buckets = 2 });
-        Cluster.Machines.PutKeyspace(new KeyspaceWish(Credits) { Buckets = 2 });
+        Cluster.Machines.PutKeyspace(new KeyspaceWish(Credits) { Buckets = Cluster.Grows ? null : 2 });
     }
 
     public override void Finish()

@@ -63,7 +63,7 @@ internal sealed class SimFiles : SimUser
     {
         var copies = Math.Min(Copies, Cluster.Faults.Datacenters);
         var policy = new KeyspacePolicy { History = KeyspacePolicy.MinHistory, InlineBytes = InlineBytes, FileCopies = copies };
-        Cluster.Machines.PutKeyspace(new KeyspaceWish(SimulatedFiles.Keyspace) { Buckets = 4, Policy = policy });
+        Cluster.Machines.PutKeyspace(new KeyspaceWish(SimulatedFiles.Keyspace) { Buckets = Cluster.Grows ? null : 4, Policy = policy });
 
         // SimEncryption searches for this text. The random bytes prevent compression, and a writer that does not know all disks yet always encrypts.
         Cluster.Machines.AwaitDisks();

@@ -32,7 +32,7 @@ internal sealed class SimVersions(SimCluster cluster) : SimUser(cluster)
         if (IsLocked)
         {
             var policy = new KeyspacePolicy { History = KeyspacePolicy.MinHistory, InlineBytes = KeyspacePolicy.MaxInlineBytes, QuotaBytes = 400_000 };
-            Cluster.Machines.PutKeyspace(new KeyspaceWish(Keyspace) { Buckets = 2, Policy = policy });
+            Cluster.Machines.PutKeyspace(new KeyspaceWish(Keyspace) { Buckets = Cluster.Grows ? null : 2, Policy = policy });
         }
     }
 

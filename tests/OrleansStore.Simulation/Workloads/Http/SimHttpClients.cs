@@ -45,7 +45,7 @@ internal sealed class SimHttpClients : SimUser, IDisposable
 
     public override void Prepare()
     {
-        Cluster.Machines.PutKeyspace(new KeyspaceWish(Name) { Buckets = 4 });
+        Cluster.Machines.PutKeyspace(new KeyspaceWish(Name) { Buckets = Cluster.Grows ? null : 4 });
         foreach (var datacenter in Cluster.All)
         {
             datacenter.Crashed += () => _http.Reset(datacenter.Number);

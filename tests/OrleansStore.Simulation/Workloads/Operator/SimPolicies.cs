@@ -32,7 +32,7 @@ internal sealed class SimPolicies(SimCluster cluster) : SimUser(cluster)
         var full = voters == 3 && Next(3) > 0 ? 2 : voters;
         return new KeyspaceWish(Cluster.WorkKeyspace)
         {
-            Buckets = Cluster.Buckets.IsEmpty ? Cluster.FoundingBuckets : null,
+            Buckets = Cluster.Buckets.IsEmpty ? Cluster.NamedBuckets : null,
             Primary = full == 0 || Next(2) == 0 ? KeyspaceWish.Ring : all[Next(full)],
             Policy = new KeyspacePolicy
             {

@@ -8,7 +8,7 @@ namespace OrleansStore.Simulation.Workloads.Operator;
 /// <summary>Gives the work keyspace local reads. In a third of its runs, it keeps switching them off and on.</summary>
 internal sealed class SimReadPolicy(SimCluster cluster) : SimUser(cluster)
 {
-    public override void Prepare() => Cluster.Machines.PutKeyspace(Wish(ReadPolicy.Local) with { Buckets = Cluster.FoundingBuckets });
+    public override void Prepare() => Cluster.Machines.PutKeyspace(Wish(ReadPolicy.Local) with { Buckets = Cluster.NamedBuckets });
 
     protected override Task WorkAsync() => Next(3) == 0 ? RepeatAsync(6_000, SwitchAsync) : Task.CompletedTask;
 

@@ -10,7 +10,7 @@ internal sealed class SimSplits(SimCluster cluster) : SimUser(cluster)
     protected override async Task WorkAsync()
     {
         var others = Cluster.Placement.Topology.Keyspaces.Select(static each => each.Name).Append(Keyspace.DefaultName)
-            .Where(name => name != Cluster.WorkKeyspace && Cluster.PlacementOf(name).BucketCount.Value > 1);
+            .Where(name => name != Cluster.WorkKeyspace && !Cluster.PlacementOf(name).HasOneOrder);
         var doublings = others.Select(name => SplitAsync(name, 2 * Cluster.PlacementOf(name).BucketCount.Value));
         await Task.WhenAll([SplitAsync(Cluster.WorkKeyspace, SimCluster.BucketCount), .. doublings]);
     }

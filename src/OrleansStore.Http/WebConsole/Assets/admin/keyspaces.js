@@ -11,13 +11,15 @@ import { BUCKET_COUNTS, pathOf, split, splitProgress } from './splits.js';
 const POLL_MS = 2000;
 
 function create() {
-  const [name, buckets, policy] = [input({ required: true }), select(BUCKET_COUNTS, '64'), policyForm({ primary: 'ring' })];
+  const [name, buckets, policy] = [input({ required: true }), select(['auto', ...BUCKET_COUNTS], 'auto'), policyForm({ primary: 'ring' })];
+  const hint = 'With auto, it uses as many of 64 as it needs. A single bucket never splits.';
+  const count = () => buckets.value === 'auto' ? {} : { buckets: Number(buckets.value) };
   return ask({
     title: 'New keyspace',
     size: 'large',
-    content: [h('div.columns', {}, field('Name', name), field('Buckets', buckets, 'They split as they grow, unless there is only one.')), policy.elements],
+    content: [h('div.columns', {}, field('Name', name), field('Buckets', buckets, hint)), policy.elements],
     action: 'Create',
-    submit: () => call('PUT', pathOf(name.value), { headers: { 'If-None-Match': '*' }, json: { buckets: Number(buckets.value), ...policy.changes() } }),
+    submit: () => call('PUT', pathOf(name.value), { headers: { 'If-None-Match': '*' }, json: { ...count(), ...policy.changes() } }),
   });
 }
 
@@ -59,7 +61,7 @@ export function keyspacesPage({ signal }) {
   ];
   const columns = [
     ['Name', ({ name, state, progress }) => [h('a', { href: hrefOf('keys', { keyspace: name }) }, name), state !== 'active' && badge('warning', state), progress]],
-    ['Buckets', each => number(each.buckets), 'wide.number'],
+    ['Buckets', ({ buckets, bucketsInUse }) => bucketsInUse < buckets ? `${bucketsInUse} of ${buckets}` : number(buckets), 'wide.number'],
     ['Primary', each => `${each.primary}${each.followsCallers ? ', follows callers' : ''}`, 'wide'],
     ['Policy', each => muted(describePolicy(each).join(' · ') || 'default'), 'wide.main'],
     ['', buttonsOf, 'buttons'],

@@ -1,0 +1,176 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Embedded.Testing;
+using OrleansStore.Service.Replicas.Moves;
+using OrleansStore.Service.Status;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
+
+namespace OrleansStore.Embedded.Tests.Growth;
+
+/// <summary>How growing keyspaces are created, when they double, and where their buckets go.</summary>
+[Trait("Category", "Simulation")]
+public sealed class GrowingKeyspaceTests
+{
+    private const string Orders = "orders";
+
+    [Theory]
+    [InlineData(null, null, 64, 1)]
+    [InlineData(null, 8, 64, 8)]
+    [InlineData(64, 2, 64, 2)]
+    [InlineData(64, null, 64, null)]
+    [InlineData(1, null, 1, null)]
+    [InlineData(128, 128, 128, null)]
+    public void Keyspace_Grows_UnlessItIsCreatedWithACount(int? buckets, int? inUse, int shownBuckets, int? shownInUse)
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1 });
+
+        var created = Put(store, 1, new KeyspaceWish(Orders) { Buckets = buckets, BucketsInUse = inUse });
+        var again = Put(store, 1, new KeyspaceWish(Orders) { Buckets = shownBuckets, BucketsInUse = 4 });
+
+        Assert.Equal((shownBuckets, shownInUse), (created.Buckets, created.BucketsInUse));
+        Assert.Equal((shownBuckets, shownInUse, created.Changed), (again.Buckets, again.BucketsInUse, again.Changed));
+    }
+
+    [Fact]
+    public void OtherCounts_AreRefused()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, AutomaticBuckets = true });
+
+        Assert.All([0, -1, 3, 128], count => Assert.Equal(ErrorCode.BadRequest, Refuse(() => Put(store, 1, new(Orders) { BucketsInUse = count }))));
+        Assert.Equal(ErrorCode.BadRequest, Refuse(() => Put(store, 1, new(Orders) { Buckets = 1, BucketsInUse = 1 })));
+        Assert.All([1, 32, 128], count => Assert.Equal(ErrorCode.KeyspaceDiffers, Refuse(() => Put(store, 1, new("default") { Buckets = count }))));
+    }
+
+    [Fact]
+    public void Keyspace_Has64Buckets_BeforeTheUpgrade()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1, Program = new(8, FeatureLevels.Contention, "0.7.0") });
+
+        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Put(store, 1, new KeyspaceWish(Orders) { BucketsInUse = 1 })));
+        Assert.Null(Put(store, 1, new KeyspaceWish(Orders)).BucketsInUse);
+        Put(store, 1, new KeyspaceWish("small") { Buckets = 2 });
+        Split(store, "small", 4);
+
+        Assert.Equal(64, store[1].Splits.Describe(Orders).Buckets);
+        Assert.DoesNotContain(store[1].Uplink.Topology.KeyspaceSet.Splits.Values, static plan => plan.Grows || plan.Spreads);
+    }
+
+    [Theory]
+    [InlineData(Orders)]
+    [InlineData("default")]
+    public void LargeKeyspace_DoublesByItself_UpToItsLimit(string name)
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, AutomaticBuckets = true });
+        Put(store, 1, new KeyspaceWish(name) { Policy = new() { SplitBytes = 64 << 10, MaxBuckets = 4 } });
+        var (keys, value) = (Enumerable.Range(0, 48).Select(static key => $"key{key}").ToList(), new string('x', 16 << 10));
+
+        keys.ForEach(key => Write(store, 1, name, key, value));
+        store.RunUntil(() => store[1].Splits.Describe(name).Buckets == 4);
+        store.World.RunFor(TimeSpan.FromSeconds(15));
+
+        Assert.Equal((64, 4, null), Put(store, 1, new KeyspaceWish(name)) is var status ? (status.Buckets, status.BucketsInUse, status.SplittingTo) : default);
+        Assert.All(keys, key => Assert.Equal(value, Read(store, 1, name, key)));
+    }
+
+    [Theory]
+    [InlineData(3, 0, 256)]
+    [InlineData(3, 1, 16)]
+    [InlineData(4, 0, 16)]
+    public void Keyspace_DoublesEarlier_IfMoreSilosCouldHoldIt(int datacenters, int addedSilos, long mebibytes)
+    {
+        using var store = new VirtualCluster(new() { Datacenters = datacenters, Spares = addedSilos, AutomaticBuckets = true });
+        store.Numbers.Skip(datacenters).ToList().ForEach(number => store.AddSilo(number, seed: 1));
+        Put(store, 1, new KeyspaceWish(Orders) { Policy = new() { SplitBytes = 0 } });
+        Put(store, 1, new KeyspaceWish("named") { Policy = new() { Synchronous = ["dc2", "dc3"] } });
+
+        Assert.All([Orders, "default"], name => Assert.Equal(mebibytes << 20, store[1].Splits.Describe(name).GrowthBytes));
+        Assert.Equal(256 << 20, store[1].Splits.Describe("named").GrowthBytes);
+    }
+
+    [Theory]
+    [InlineData(29, 0, false)]
+    [InlineData(31, 0, true)]
+    [InlineData(59, 1, false)]
+    public void Replica_IsBusy_AfterAMinuteInWhichItsTurnsTookMoreThanHalf(int turnSeconds, int splits, bool isBusy)
+    {
+        var (start, before) = (new MonotonicTime(TimeSpan.TicksPerHour), TimeSpan.FromHours(1));
+
+        var early = default(TurnShare).Add(start, before, 0).Add(start + TimeSpan.FromSeconds(20), before + TimeSpan.FromSeconds(20), 0);
+        var whole = early.Add(start + TimeSpan.FromMinutes(1), before + TimeSpan.FromSeconds(turnSeconds), splits);
+
+        Assert.Equal((false, isBusy), (early.IsBusy, whole.IsBusy));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(2)]
+    public void Children_SpreadOverAllDatacenters(int? buckets)
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 5, BucketCount = 16 });
+        var id = Put(store, 1, new KeyspaceWish(Orders) { Buckets = buckets, Primary = KeyspaceWish.Ring }).Id;
+        var keys = Enumerable.Range(0, 48).Select(static key => $"key{key}").ToList();
+        keys.ForEach(key => Write(store, 1, Orders, key, key));
+
+        Split(store, Orders, 16);
+        AwaitMoves(store, 1);
+
+        var map = store[1].Buckets.Placement.In(id)!;
+        Assert.All(keys, key => Assert.Equal(key, Read(store, 5, Orders, key)));
+        Assert.Equal(5, map.Buckets.Select(map.PrimaryOf).Distinct().Count());
+        Assert.All(map.Buckets, bucket => Assert.Equal(
+            map.DatacentersOf(bucket).ToArray().Select(static each => each.Value).Order(),
+            store[map.PrimaryOf(bucket).Value].Buckets.StatusOf(bucket)!.Value.Config.Voters.Select(static each => each.Datacenter).Order()));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public void WipedSilo_Rejoins(bool isAutomatic, bool isOfRelease07)
+    {
+        var settings = new ClusterSettings { BucketCount = null, AutomaticBuckets = isAutomatic };
+        using var store = new VirtualCluster(isOfRelease07 ? settings with { Program = new(8, FeatureLevels.Contention, "0.7.0") } : settings);
+        Write(store, 1, "default", "key", "value");
+        if (isAutomatic)
+        {
+            Split(store, "default", 4);
+        }
+
+        store.Configure(3, own => own with { Program = settings.Program });
+        store.Wipe(3);
+
+        Assert.Equal("value", Read(store, 3, "default", "key"));
+        Assert.Equal(isAutomatic ? 4 : 64, store[3].BucketCount);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void WipedSilo_IsToldTheSetting_IfItsBucketsDiffer(bool isAutomatic)
+    {
+        using var store = new VirtualCluster(new() { BucketCount = null, AutomaticBuckets = isAutomatic });
+
+        store.Configure(3, own => own with { AutomaticBuckets = !isAutomatic });
+        store.Replace(3);
+
+        var advice = $"the store was created with --buckets {(isAutomatic ? "auto" : "64")}";
+        store.RunUntil(() => store.Find(3)?.Store.NotReadyReason?.Contains(advice, StringComparison.Ordinal) == true);
+    }
+
+    [Fact]
+    public void Restart_KeepsTheGrowingDefault_WithoutTheSetting()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, AutomaticBuckets = true });
+        Write(store, 1, "default", "key", "value");
+
+        store.Configure(1, static own => own with { AutomaticBuckets = false, BucketCount = null });
+        store.Restart(1);
+
+        Assert.Equal(("value", 1), (Read(store, 1, "default", "key"), store[1].BucketCount));
+    }
+
+    internal static void Split(VirtualCluster store, string name, int buckets)
+    {
+        store.Run(1, () => store[1].Splits.SplitAsync(name, buckets, isDryRun: false, CancellationToken.None));
+        store.RunUntil(() => store.Running.All(number => store[number].Splits.Describe(name).Buckets == buckets), TimeSpan.FromMinutes(5));
+    }
+}
