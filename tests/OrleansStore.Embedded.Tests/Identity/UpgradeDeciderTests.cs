@@ -90,6 +90,13 @@ public sealed class UpgradeDeciderTests
     }
 
     [Fact, Trait("Category", "Unit")]
+    public void EveryLevel_CanBeScheduled_InFifteenBits() => Assert.All(Enumerable.Range(1, FeatureLevels.Supported), static level =>
+    {
+        var upgrade = ScheduledUpgrade.Begin((ushort)level, Start);
+        Assert.Equal((level > 1 ? level : 0, 0), (upgrade.Level, upgrade.Packed >> 15));
+    });
+
+    [Fact]
     public void NewData_NeedNotWait() => Assert.True(ScheduledUpgrade.WithoutWait(2, Start).IsOver(Start));
 
     // The argument of FloorDecider over random orders of what is heard, restarts under other releases, and a clock that jumps.
