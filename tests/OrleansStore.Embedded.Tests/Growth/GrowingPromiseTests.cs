@@ -78,24 +78,17 @@ public sealed class GrowingPromiseTests
     {
         using var store = Create(inUse: 1, Small);
         Split(store, Growing, 32);
-        var tokens = Enumerable.Range(0, 45).Select(_ =>
+
+        Assert.InRange(WriteAndCountHistory(1000), 1000UL, 1010UL);
+        Assert.Equal(2UL * (ulong)Small.MaxHistoryEvents, WriteAndCountHistory(1000));
+
+        ulong WriteAndCountHistory(int changes)
         {
-            WriteAll(store, 30, static _ => (Transaction.Of(PutOf("{0}/key", "v")), default));
-            var watcher = Watch(store, WatchRequest.ForKey("{0}/key"), 1, Growing);
-            watcher.Disconnect();
-            return watcher.Token;
-        }).ToList();
-
-        var (kept, dropped) = (Resume(tokens[^2]), Resume(tokens[^3]));
-
-        Assert.Equal((WatchEventKind.Change, WatchEventKind.Compacted), (kept, dropped));
-
-        WatchEventKind Resume(string? token)
-        {
-            store.Restart(1);
-            var watcher = Watch(store, WatchRequest.ForKey("{0}/key") with { From = token }, 1, Growing);
-            RunUntil(store, () => watcher.Events.Count > 1);
-            return watcher.Events[1].Kind;
+            WriteAll(store, changes, static _ => (Transaction.Of(PutOf("{0}/key", "v")), default));
+            store.World.RunFor(TimeSpan.FromMinutes(1));
+            var count = new ScanRequest(Partition.Namespace, Partition.CommonPrefix).ToCount();
+            var totals = In(store, 1, Growing, (own, context) => own.ScanAsync(count, context, default)).Totals!.Value;
+            return totals.Current.Next.Value - totals.OldestWatch.Value;
         }
     }
 
@@ -132,6 +125,7 @@ public sealed class GrowingPromiseTests
             var writes = numbers.Select(describe).Select(static each => new CommitRequest(each.Transaction, each.Id));
             var replies = store.Run(1, () => Task.WhenAll(writes.Select(write => store.ExecuteAsync(1, write, Growing))));
             Assert.All(replies, static reply => Assert.Equal(WriteStatus.Applied, reply.Result.Status));
+            store.World.RunFor(TimeSpan.FromMilliseconds(10));
         }
     }
 
@@ -160,9 +154,8 @@ public sealed class GrowingPromiseTests
             Transaction.Of(PutOf("key0", "v"), Guard.CompareRange(Spread, CompareField.Count, CompareOperator.Greater, 0)),
             new([], [Operation.Grant(new LeaseId(9), TimeSpan.FromHours(1)), PutOf("key1", "v")]),
             new([], [Operation.Get(StoreKey.FromText("key1")), Operation.Get(StoreKey.FromText("key2"))]),
-            new([Guard.Exists(StoreKey.FromText("key1")).In(keyspace == Fixed ? Growing : Fixed)], [PutOf("key1", "v"), PutOf("key2", "v")]),
+            new([Guard.NotExists(StoreKey.FromText("key1")).In("default")], [PutOf("key1", "v"), PutOf("key2", "v")]),
         ];
-        Write(store, 1, keyspace == Fixed ? Growing : Fixed, "key1", "v");
         List<string> results = [.. transactions.Select(each => Try(() => Show(Commit(store, 1, keyspace, each))))];
         foreach (var range in (KeyRange[])[Spread, Partition])
         {
