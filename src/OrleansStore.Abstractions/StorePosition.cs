@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 
 namespace OrleansStore;
 
@@ -157,6 +158,37 @@ public sealed class StorePosition
         }
     }
 
+    /// <summary>As <see cref="Note"/> for many buckets, with one pass over the position.</summary>
+    /// <param name="buckets">Distinct buckets in ascending order.</param>
+    /// <param name="indexes">Their indexes. Those that are missing at the end are unknown.</param>
+    internal void NoteAll(ReadOnlySpan<BucketId> buckets, ReadOnlySpan<LogIndex> indexes)
+    {
+        lock (_seen)
+        {
+            var earlier = _seen.Count;
+            _seen.EnsureCapacity(earlier + buckets.Length);
+            for (var i = 0; i < buckets.Length; i++)
+            {
+                _seen.Add((buckets[i], i < indexes.Length ? indexes[i] : LogIndex.None));
+            }
+
+            var all = CollectionsMarshal.AsSpan(_seen);
+            foreach (ref var old in all[..earlier])
+            {
+                if (buckets.BinarySearch(old.Bucket) is >= 0 and var place)
+                {
+                    // Invariant: an index never decreases, although responses can arrive out of order.
+                    ref var index = ref all[earlier + place].Index;
+                    (index, old.Index) = (index != LogIndex.None && old.Index > index ? old.Index : index, LogIndex.None);
+                }
+            }
+
+            _hasForgotten |= indexes.Length < buckets.Length || indexes.Contains(LogIndex.None);
+            _seen.RemoveAll(static each => each.Index == LogIndex.None);
+            KeepLatest();
+        }
+    }
+
     /// <summary>
     /// Clears the position, so that the next read of each bucket is linearizable. Call this after learning of changes in another way, such as by acquiring a
     /// lock.
@@ -238,6 +270,25 @@ public sealed class StorePosition
                 Remove(place);
             }
         }
+    }
+
+    /// <summary>Counts the bytes again, and drops the least recently seen buckets that do not fit into a token.</summary>
+    private void KeepLatest()
+    {
+        var first = _seen.Count;
+        for (_bytes = 0; first > 0; first--)
+        {
+            var size = PositionToken.SizeOf(_seen[first - 1].Bucket, _seen[first - 1].Index);
+            if (_bytes + size > PositionToken.MaxSeenBytes)
+            {
+                break;
+            }
+
+            _bytes += size;
+        }
+
+        _seen.RemoveRange(0, first);
+        (_hasForgotten, _text) = (_hasForgotten || first > 0, null);
     }
 
     private void Add(BucketId bucket, LogIndex index)

@@ -86,9 +86,8 @@ internal sealed class SiloParts
         Dispatcher = CreateDispatcher(invalid);
 
         // With shared storage, any silo of the datacenter may have appended to a log, so none knows its end.
-        Scans = gate.IsShared ? null
-            : new SiloScanner(
-                Hosts, SiloCalls, new LogEndExchange(Hosts, SiloCalls, Topology, Storage, PositionResponder), Topology, TableThreads, Peers, Cluster);
+        var logEnds = new LogEndExchange(Hosts, new SharedQueries(SiloCalls, Cluster.Distances, Clock.Time), Topology, Storage, PositionResponder, Clock.Time);
+        Scans = gate.IsShared ? null : new SiloScanner(Hosts, SiloCalls, logEnds, Topology, TableThreads, Peers, Cluster);
 
         // Upkeep and health.
         Waker = new BucketWaker(Hosts, Loaded, DueTimes, Topology, Cluster, gate, Work, Clock);

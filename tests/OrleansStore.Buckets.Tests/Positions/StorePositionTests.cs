@@ -20,6 +20,26 @@ public sealed class StorePositionTests
     [Fact]
     public void Token_IsEmpty_WhereNothingWasSeen() => Assert.Equal("", Create().ToString());
 
+    [Theory]
+    [InlineData(0, 64, 64)]
+    [InlineData(40, 64, 64)]
+    [InlineData(40, 64, 10)]
+    [InlineData(40, 64, 0)]
+    [InlineData(3, 1000, 1000)]
+    public void NoteAll_EqualsOneNoteForEachBucket(int seenBefore, int count, int knownIndexes)
+    {
+        (uint, ulong)[] before = [.. Enumerable.Range(0, seenBefore).Reverse().Select(static i => ((uint)(3 * i), (ulong)(1 + (i % 2 * 500))))];
+        var (single, batch) = (Create(before), Create(before));
+        BucketId[] buckets = [.. Enumerable.Range(0, count).Select(static i => new BucketId((uint)i))];
+        LogIndex[] indexes = [.. Enumerable.Range(0, knownIndexes).Select(static i => new LogIndex((ulong)(100 + i)))];
+        Array.ForEach(buckets, bucket => single.Note(bucket, indexes.ElementAtOrDefault((int)bucket.Number)));
+        _ = batch.ToString();
+
+        batch.NoteAll(buckets, indexes);
+
+        Assert.Equal(single.ToString(), batch.ToString());
+    }
+
     // Answers to concurrent calls arrive in any order.
     [Fact]
     public void Merged_TokensHaveSeenWhatAnyHas()

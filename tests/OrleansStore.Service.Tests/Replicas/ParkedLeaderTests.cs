@@ -3,6 +3,7 @@ using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
+using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Tests.Routing;
 
@@ -188,6 +189,63 @@ public sealed class ParkedLeaderTests
         await Task.Delay(TimeSpan.FromSeconds(1), _time);
         Assert.Empty(_lone.TakeMessages());
     });
+
+    [Fact]
+    public void ViewOfAScan_IsKept_UntilTheNextTurn() => Run(async () =>
+    {
+        Assert.Null(FindKeptView());
+        var before = TakeView()!.Value;
+        Assert.Equal(before.Index, FindKeptView()?.Index);
+        Assert.Null(FindKeptView(splits: 1));
+
+        await WriteAsync();
+
+        Assert.Null(FindKeptView());
+        Assert.Equal(before.Records.Count + 1, TakeView()?.Records.Count);
+    });
+
+    [Fact]
+    public void ViewOfAScan_IsNotKept_BeyondTheLease() => Run(async () =>
+    {
+        _silent.UnionWith([Second, Third]);
+        while (_lone.Silo.LeaseEndOf(Bucket) - _time.Now > TimeSpan.FromMilliseconds(10))
+        {
+            await ServeAsync(1);
+        }
+
+        var end = _lone.Silo.LeaseEndOf(Bucket)!.Value;
+        Assert.True(TakeView()?.HasLease);
+
+        Assert.True(FindKeptView(at: new MonotonicTime(end.Ticks - 1))?.HasLease);
+        Assert.Null(FindKeptView(at: end));
+    });
+
+    [Fact]
+    public void ViewOfAScan_IsNotKept_BeyondTheClaim() => Run(() =>
+    {
+        Assert.NotNull(TakeView());
+        _hasLostClaim = true;
+
+        Assert.Null(TakeView());
+        return Task.CompletedTask;
+    });
+
+    private ReplicaView? TakeView(byte splits = 0, MonotonicTime? at = null)
+    {
+        var viewer = _lone.Silo.HostOf(Bucket)!.Viewer;
+        viewer.TryTake(KeyRange.Of(NamespaceId.Default, default), splits, viewer.Mark, at ?? _time.Now, out var view);
+        return view;
+    }
+
+    /// <summary>Holds the turn, so that no new view can be taken.</summary>
+    private ReplicaView? FindKeptView(byte splits = 0, MonotonicTime? at = null)
+    {
+        var mailbox = _lone.Silo.HostOf(Bucket)!.Mailbox;
+        Assert.True(mailbox.TryReserveTurn());
+        var view = TakeView(splits, at);
+        mailbox.ReleaseTurn();
+        return view;
+    }
 
     private void Run(Func<Task> test) => _time.Run(async () =>
     {

@@ -32,6 +32,9 @@ internal sealed class LogWriter(
     /// <summary>Whether no other activation of this replica can be acting now (invariant "one writer per replica").</summary>
     public bool HoldsClaim => HoldsClaimAt(clock.Now);
 
+    /// <summary>The claim of this activation, which any thread may check; null while the log is closed.</summary>
+    public IReplicaClaim? Claim => _claim;
+
     public bool HasBlockedWrites => _blocked.Count > 0;
 
     /// <summary>As <see cref="HoldsClaim"/>, for a caller that has just read the clock.</summary>

@@ -169,6 +169,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem, IRequestHost
 
     private void RunTurn(TurnCause cause, HeartbeatBatch? heartbeats, in RaftMessage heartbeat = default)
     {
+        Viewer.BeforeTurn();
         try
         {
             var isDone = cause switch

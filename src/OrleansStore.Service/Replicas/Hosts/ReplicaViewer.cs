@@ -5,6 +5,8 @@ using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Effects;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Turns;
+using OrleansStore.Storage;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Service.Replicas.Hosts;
 
@@ -15,7 +17,13 @@ internal sealed class ReplicaViewer(
     // By then, heartbeats have announced the commit of an entry.
     private static readonly TimeSpan OfferPeriod = TimeSpan.FromSeconds(1);
 
-    // It guards the fields. It also keeps one scan from mistaking the turn of another for a busy replica.
+    // A kept view does not postpone the unloading of its replica, so a new one must be taken now and then.
+    private static readonly TimeSpan KeepPeriod = TimeSpan.FromMilliseconds(250);
+
+    // Invariant: no turn has begun since it was taken. Only the holder of the turn writes it.
+    private volatile KeptView? _kept;
+
+    // It guards the other fields. It also keeps one scan from mistaking the turn of another for a busy replica.
     private readonly Lock _gate = new();
     private LogMark? _mark;
     private LogIndex _applied;
@@ -36,6 +44,9 @@ internal sealed class ReplicaViewer(
 
     /// <summary>Whether the replica had a read lease after its last flush. It is only a hint that a view will need no other proof.</summary>
     public bool ExpectsReadLease { get; private set; }
+
+    /// <summary>Drops the kept view, before a turn changes anything.</summary>
+    public void BeforeTurn() => _kept = null;
 
     /// <summary>Updates <see cref="Mark"/> in a turn, before any of its entries can be stored, offered or acknowledged.</summary>
     public void BeforeEffects(BucketReplica replica)
@@ -100,17 +111,23 @@ internal sealed class ReplicaViewer(
         return end;
     }
 
-    /// <summary>Takes a view between two turns.</summary>
+    /// <summary>Takes a view between two turns, or returns the one that an earlier scan has taken since the last turn.</summary>
     /// <param name="range">The keys that will be read.</param>
     /// <param name="splits">The number of splits that the reader expects.</param>
     /// <param name="mark">The <see cref="Mark"/> at any time since the scan began.</param>
+    /// <param name="now">The clock at any time since the scan began.</param>
     /// <param name="view">Null if the replica is not loaded, or may not serve these keys.</param>
     /// <returns>False if the replica is busy.</returns>
-    public bool TryTake(KeyRange range, byte splits, LogMark? mark, out ReplicaView? view)
+    public bool TryTake(KeyRange range, byte splits, LogMark? mark, MonotonicTime now, out ReplicaView? view)
     {
+        view = _kept?.Share(splits, now);
+        if (view is not null)
+        {
+            return true;
+        }
+
         lock (_gate)
         {
-            view = null;
             if (!mailbox.TryReserveTurn())
             {
                 return false;
@@ -118,7 +135,11 @@ internal sealed class ReplicaViewer(
 
             try
             {
-                view = lifecycle.Replica is { } replica ? Take(replica, range, splits, mark) : null;
+                if (lifecycle.Replica is { } replica && (view = Take(replica, range, splits, mark)) is { } taken)
+                {
+                    _kept = Keep(replica, taken, now);
+                }
+
                 return true;
             }
             finally
@@ -165,5 +186,28 @@ internal sealed class ReplicaViewer(
             ? (applied == replica.LastIndex || (mark?.LeaderTerm == core.Term && applied >= mark?.PossibleCommit)) && parking.LeaseEndOf(replica) is not null
             : hasOwnLog && ExpectsReadLease && core.ReadLease.BoundsAt(clock.Now)?.Required <= applied;
         return new ReplicaView(replica.State.FreezeRecords(), replica.State.Tables.Pin(), applied, replica.Config, hasLease) { IsBehindOwnLog = !hasOwnLog };
+    }
+
+    /// <summary>Returns null if the view depends on the range or the mark of its scan, or on a read lease.</summary>
+    private KeptView? Keep(BucketReplica replica, in ReplicaView view, MonotonicTime now)
+    {
+        if (view.Index != replica.LastIndex || replica.State.PreparedCount > 0 || ExpectsReadLease)
+        {
+            return null;
+        }
+
+        var (leaseEnd, end) = (view.HasLease ? parking.LeaseEndOf(replica) : null, now + KeepPeriod);
+        var shared = view with { Tables = null, HasLease = leaseEnd is not null };
+        return new KeptView(shared, view.Tables?.Tables, replica.State.Range.Splits, log.Claim!, leaseEnd < end ? leaseEnd.Value : end);
+    }
+
+    /// <summary>A view for all scans until the next turn. It has no pin, and shares all its records with the replica, so it keeps nothing alive.</summary>
+    private sealed class KeptView(ReplicaView view, ITableSet? tables, byte viewSplits, IReplicaClaim claim, MonotonicTime end)
+    {
+        /// <summary>Returns the view with a pin of its own; null if it is no longer valid.</summary>
+        public ReplicaView? Share(byte splits, MonotonicTime now) => splits != viewSplits || now >= end || !claim.IsHeldAt(now) ? null
+            : tables is null ? view
+            : tables.TryPin() is { } pin ? view with { Tables = pin }
+            : null;
     }
 }

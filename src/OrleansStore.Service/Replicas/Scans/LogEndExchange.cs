@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Consensus;
 using OrleansStore.Service.Paging;
-using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Positions;
@@ -11,24 +10,32 @@ using OrleansStore.Service.Wire;
 namespace OrleansStore.Service.Replicas.Scans;
 
 /// <summary>Requests and reports the log ends of one keyspace. Unlike positions, they are never cached. Safe for concurrent use.</summary>
-internal sealed class LogEndExchange(HostTable hosts, SiloCalls calls, SiloTopology topology, SiloStorage storage, PositionResponder positions)
+internal sealed class LogEndExchange(
+    HostTable hosts, SharedQueries queries, SiloTopology topology, SiloStorage storage, PositionResponder positions, TimeProvider time)
 {
     private static readonly EqualityComparer<ImmutableArray<ReplicaId>> SameVoters = EqualityComparer<ImmutableArray<ReplicaId>>.Create(
         static (left, right) => left.AsSpan().SequenceEqual(right.AsSpan()),
         static voters => voters.Aggregate(0, static (hash, voter) => hash ^ voter.GetHashCode()));
 
-    /// <summary>Queries the other voters of the replicas that need a proof, until a majority of each has answered or no call is left.</summary>
+    /// <summary>Queries the other voters of the replicas that need a proof, until a majority of each has answered, no call is left or the time is up.</summary>
     public async Task<List<LogEndReport>> QueryAsync(SiloScan scan)
     {
         var (groups, own) = (ListVoters(scan), topology.LocalReplica);
         var pending = groups.SelectMany(static voters => voters).Select(static voter => voter.Datacenter).Where(silo => silo != own.Datacenter)
-            .Distinct().Order().Select(silo => CallAsync(new SiloId(silo), scan.Buckets[^1].Bucket, scan.Timeout)).ToList();
+            .Distinct().Order().Select(silo => queries.JoinAsync(new SiloId(silo), scan.Buckets[^1].Bucket, scan.Timeout)).ToList();
         List<LogEndReport> reports = [];
-        HashSet<ReplicaId> heard = [own];
-        while (pending.Count > 0 && !groups.All(voters => voters.Count(heard.Contains) > voters.Length / 2))
+        if (pending.Count == 0)
         {
-            var done = await Task.WhenAny(pending);
-            pending.Remove(done);
+            return reports;
+        }
+
+        // A shared query lasts as long as the longest timeout of its scans.
+        var expiry = new TaskCompletionSource<LogEndReport?>();
+        using var timer = time.CreateTimer(_ => expiry.TrySetResult(null), null, scan.Timeout, Timeout.InfiniteTimeSpan);
+        HashSet<ReplicaId> heard = [own];
+        while (pending.Count > 0 && !groups.All(voters => voters.Count(heard.Contains) > voters.Length / 2)
+            && await Task.WhenAny([.. pending, expiry.Task]) is var done && pending.Remove(done))
+        {
             if (await done is { } report && heard.Add(report.Replica))
             {
                 reports.Add(report);
@@ -83,9 +90,4 @@ internal sealed class LogEndExchange(HostTable hosts, SiloCalls calls, SiloTopol
 
         return groups;
     }
-
-    private async Task<LogEndReport?> CallAsync(SiloId silo, BucketId last, TimeSpan timeout) =>
-        await calls.CallAsync(silo, SiloTopic.LogEnds, SiloScanCodec.EncodeQuery(last), timeout) is (var body, null)
-            ? SiloScanCodec.DecodeReport(body, (int)last.Number + 1)
-            : null;
 }

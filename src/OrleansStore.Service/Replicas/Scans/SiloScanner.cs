@@ -4,6 +4,7 @@ using OrleansStore.Service.Paging;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
+using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Tables;
 using OrleansStore.Service.Wire;
 
@@ -18,6 +19,7 @@ internal sealed class SiloScanner(
     private const int SlowReaders = 8;
 
     private readonly ScanProver _prover = new(hosts, logEnds, cluster, threads.Work.Time);
+    private readonly SiloClock _clock = new(threads.Work.Time);
 
     public Task<ScanProof> ProveAsync(SiloScan scan) => _prover.ProveAsync(scan);
 
@@ -115,11 +117,11 @@ internal sealed class SiloScanner(
     /// <returns>The views in the order of the buckets, with null for each replica that cannot serve the scan.</returns>
     private async ValueTask<ReplicaView?[]> TakeViewsAsync(SiloScan scan, ScanProof proof)
     {
-        var (range, views) = (RangeOf(scan.Page), new ReplicaView?[scan.Buckets.Length]);
+        var (range, views, now) = (RangeOf(scan.Page), new ReplicaView?[scan.Buckets.Length], _clock.Now);
         List<(int Index, TaskCompletionSource<ReplicaView?> View)> busy = [];
         foreach (var (i, (bucket, splits)) in scan.Buckets.Index())
         {
-            if (hosts.Find(bucket) is { State: HostState.Active, Viewer: var viewer } && !viewer.TryTake(range, splits, proof.Own[i], out views[i]))
+            if (hosts.Find(bucket) is { State: HostState.Active, Viewer: var viewer } && !viewer.TryTake(range, splits, proof.Own[i], now, out views[i]))
             {
                 busy.Add((i, viewer.TakeInTurn(range, splits, proof.Own[i])));
             }

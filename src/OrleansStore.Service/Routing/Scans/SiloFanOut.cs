@@ -55,17 +55,11 @@ internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, Placeme
 
     private async Task<SiloPage> ReadShareAsync(SiloId silo, SiloScan scan)
     {
-        var share = scan.Buckets.Select(static each => each.Bucket);
-        var answer = await scans.ScanAsync(silo, scan) ?? new SiloPage(PageMerge.Join(scan.Page, []), [.. share]);
-        if (seen is not null)
-        {
-            // A bucket without a record in the page counts too, because the caller has seen that its keys are absent.
-            foreach (var (i, read) in share.Except(answer.Unread).Index())
-            {
-                seen.Note(read, i < answer.Indexes.Length ? answer.Indexes[i] : LogIndex.None);
-            }
-        }
+        var share = ImmutableArray.CreateRange(scan.Buckets, static each => each.Bucket);
+        var answer = await scans.ScanAsync(silo, scan) ?? new SiloPage(PageMerge.Join(scan.Page, []), share);
 
+        // A bucket without a record in the page counts too, because the caller has seen that its keys are absent.
+        seen?.NoteAll(answer.Unread.IsEmpty ? share.AsSpan() : [.. share.Except(answer.Unread)], answer.Indexes.AsSpan());
         return answer;
     }
 
