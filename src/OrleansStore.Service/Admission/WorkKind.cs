@@ -27,8 +27,8 @@ internal sealed class WorkKind(string name, long minWindow, long firstWindow, in
     /// <summary>Requests that may visit all buckets. They also need one of the scan slots.</summary>
     public static readonly WorkKind Scan = new("lists", 1, 16, 500) { IsRead = true, GrowsWithDistance = true };
 
-    /// <summary>Lists that wait for distant silos before they enter as a <see cref="Scan"/>.</summary>
-    public static readonly WorkKind DistantScan = new("lists", 64, 256, 500) { IsRead = true };
+    /// <summary>Lists that wait for other silos and for commits before they enter as a <see cref="Scan"/>.</summary>
+    public static readonly WorkKind WaitingScan = new("lists", 64, 256, 500) { IsRead = true };
 
     /// <summary>Deletions by prefix, which read and write all buckets.</summary>
     public static readonly WorkKind Deletion = new("deletions by prefix", 1, 12, 500) { RoundTrips = 6, MaxWindow = 12, GrowsWithDistance = true };

@@ -46,7 +46,7 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         access.At(scan.Consistency).Records(StoreAction.Scan, scan.Namespace, scan.Prefix, scan.Start, scan.End);
 
     public override ValueTask<ScanReply> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        _kind == WorkKind.DistantScan ? ScanDistantAsync(router, context, cancellationToken) : router.Scanner.ScanAsync(Begin(), context, cancellationToken);
+        _kind == WorkKind.WaitingScan ? ScanInStepsAsync(router, context, cancellationToken) : router.Scanner.ScanAsync(Begin(), context, cancellationToken);
 
     /// <summary>Returns the scan to run.</summary>
     public ScanRequest Begin() => Reserve?.Invoke() ?? scan;
@@ -65,13 +65,16 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
             return WorkKind.FileStep;
         }
 
-        return router.Environment.Client.Distance == TimeSpan.Zero || ScanRun.IsEmptyRange(scan) ? WorkKind.Scan
-            : ScanRun.BucketsOf(router.Map, scan).Length == 1 ? WorkKind.Range
-            : WorkKind.DistantScan;
+        var isDistant = router.Environment.Client.Distance > TimeSpan.Zero;
+        var needsProof = scan is { Consistency: ReadConsistency.Linearizable, Moment.IsNow: true } && router.Environment.Client.Scans is not null;
+        return !(isDistant || needsProof) || ScanRun.IsEmptyRange(scan) ? WorkKind.Scan
+            : ScanRun.BucketsOf(router.Map, scan).Length > 1 ? WorkKind.WaitingScan
+            : isDistant ? WorkKind.Range
+            : WorkKind.Scan;
     }
 
-    /// <summary>Takes the scan slot and the memory only after the round trip.</summary>
-    private async ValueTask<ScanReply> ScanDistantAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
+    /// <summary>Takes the scan slot and the memory only after the proof. Its waits use no processor, so they must not fill the window of lists.</summary>
+    private async ValueTask<ScanReply> ScanInStepsAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         Ticket slot = default;
         try
