@@ -226,6 +226,14 @@ internal sealed class BucketGrain(BucketGrains grains, SiloLocator locator, ILoc
         try
         {
             var replicas = grains.Replicas ?? throw new StoreException(ErrorCode.Unavailable, "The silo is still starting. Try again.", isTransient: true);
+            if (!_isInItsSilo)
+            {
+                throw new StoreException(
+                    ErrorCode.Unavailable,
+                    $"The silo that has this datacenter's replica of bucket {_bucket.Number} is not running. Try again, or use another datacenter.",
+                    isTransient: true);
+            }
+
             reply = new(await operation(new ReplicaAdministration(replicas, _bucket)) with { Silo = silo.SiloAddress.Endpoint.ToString() });
         }
         catch (StoreException error)

@@ -477,8 +477,9 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     {
         var map = Placement;
         if (Gate.Actors is { } actors && map.Contains(bucket) && !map.IsHeldBy(bucket, Local)
-            && map.Topology.FindSilo(map.SiloOf(bucket, Topology.Home)) is { } sibling && map.IsHeldBy(bucket, sibling.Id) && actors.CanReach(sibling))
+            && map.Topology.FindSilo(map.SiloOf(bucket, Topology.Home)) is { } sibling && map.IsHeldBy(bucket, sibling.Id))
         {
+            // Other requests use the link while the actors of a sibling are in doubt. These have no other way.
             return actors.AdministrationOf(sibling, bucket);
         }
 

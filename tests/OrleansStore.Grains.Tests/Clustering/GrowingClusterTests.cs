@@ -9,6 +9,11 @@ using OrleansStore.Grains.Balancing;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Clustering;
 using OrleansStore.Grains.Hosting;
+using OrleansStore.Grains.Placement;
+using OrleansStore.Placement;
+using OrleansStore.Service;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Grains.Tests.Clustering;
 
@@ -20,12 +25,7 @@ public sealed class GrowingClusterTests
     public async Task NewSilo_GetsReplicasFromTheBalancerGrain_AndServesThemThroughItsBucketGrains()
     {
         using var folder = new TestFolder();
-        var builder = new TestClusterBuilder(1);
-        (builder.Options.ClusterId, builder.Options.ServiceId, builder.Options.ConfigureFileLogging) = ("dc1", "orleansstore", false);
-        (builder.Options.BaseSiloPort, builder.Options.BaseGatewayPort) = (FreePorts.Take(2), FreePorts.Take(2));
-        builder.Options.ConnectionTransport = ConnectionTransportType.TcpSocket;
-        (builder.Properties["store:folder"], builder.Properties["store:seed"]) = (folder.Path, $"{builder.Options.BaseGatewayPort}");
-        await using var cluster = builder.AddSiloBuilderConfigurator<Configurator>().Build();
+        await using var cluster = CreateCluster(folder);
         await cluster.DeployAsync();
         var options = new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(50) };
         var store = new GrainStore(cluster.Client, options);
@@ -61,6 +61,44 @@ public sealed class GrowingClusterTests
 
         CallLog CallsOf(SiloHandle silo) =>
             cluster.GetSiloServiceProvider(silo.SiloAddress).GetServices<IIncomingGrainCallFilter>().OfType<CallLog>().Single();
+    }
+
+    [Fact]
+    public async Task Transfer_IsForwardedToTheSiloOfTheReplica_EvenAfterAFailedCall_AndIsUnavailableWithoutThatSilo()
+    {
+        using var folder = new TestFolder();
+        await using var cluster = CreateCluster(folder);
+        await cluster.DeployAsync();
+        var added = await cluster.StartAdditionalSiloAsync();
+        var services = cluster.GetSiloServiceProvider(cluster.Primary!.SiloAddress);
+        var (grains, store) = (services.GetRequiredService<BucketGrains>(), services.GetRequiredService<IStoreService>());
+        await Until.TrueAsync("buckets have moved to the new silo", () => ListMoved().Count == 4 && grains.Replicas!.Moves is { IsComplete: true });
+        var (bucket, sibling) = (ListMoved()[0], grains.Replicas!.Placement.Topology.FindSilo("dc1-2")!);
+
+        // No replica answers for a bucket that does not exist. Requests then avoid the grains of that silo for a while.
+        Assert.Null(await grains.ExecuteAsync(sibling, new BucketId(1000), []));
+        Assert.False(grains.CanReach(sibling));
+        Assert.Equal("dc1-2", (await TransferAsync()).Leader);
+
+        await cluster.StopSiloAsync(added);
+        await Until.TrueAsync("the silo has left the cluster", () => services.GetRequiredService<SiloLocator>().Find(sibling) is null);
+        var refusal = await Assert.ThrowsAsync<StoreException>(TransferAsync);
+        Assert.Equal((ErrorCode.Unavailable, true), (refusal.Code, refusal.IsTransient));
+
+        List<BucketId> ListMoved() => grains.Replicas is { Placement: var map } silo ? [.. map.Buckets.Where(each => !map.IsHeldBy(each, silo.Local))] : [];
+
+        async Task<BucketDetails> TransferAsync() =>
+            await store.ExecuteAsync(new BucketTransferRequest(bucket.Number, "dc1"), new(TimeSpan.FromSeconds(20), new()), CancellationToken.None);
+    }
+
+    private static TestCluster CreateCluster(TestFolder folder)
+    {
+        var builder = new TestClusterBuilder(1);
+        (builder.Options.ClusterId, builder.Options.ServiceId, builder.Options.ConfigureFileLogging) = ("dc1", "orleansstore", false);
+        (builder.Options.BaseSiloPort, builder.Options.BaseGatewayPort) = (FreePorts.Take(2), FreePorts.Take(2));
+        builder.Options.ConnectionTransport = ConnectionTransportType.TcpSocket;
+        (builder.Properties["store:folder"], builder.Properties["store:seed"]) = (folder.Path, $"{builder.Options.BaseGatewayPort}");
+        return builder.AddSiloBuilderConfigurator<Configurator>().Build();
     }
 
     private sealed class CallLog : ConcurrentQueue<(Type Interface, string Key)>, IIncomingGrainCallFilter
