@@ -121,6 +121,7 @@ internal sealed record BucketEntry(
 /// <param name="WithoutMajority">How many of its buckets have no majority that this datacenter can reach.</param>
 /// <param name="Unreachable">The silos that hold its replicas and cannot be reached.</param>
 /// <param name="FollowsCallers">Whether the primary moves to the datacenter that gets most requests.</param>
+/// <param name="Grows">True if it is a growing keyspace. It then has at least 64 buckets, and only those in use are counted here.</param>
 internal sealed record KeyspaceHealthEntry(
     string Name,
     uint Id,
@@ -131,4 +132,5 @@ internal sealed record KeyspaceHealthEntry(
     [property: JsonPropertyOrder(2)] int Led,
     [property: JsonPropertyOrder(3)] int WithoutMajority,
     [property: JsonPropertyOrder(4)] IReadOnlyList<string> Unreachable,
-    bool FollowsCallers = false);
+    bool FollowsCallers = false,
+    bool? Grows = null);

@@ -10,13 +10,16 @@ namespace OrleansStore.Cli.Transfer;
 /// <param name="Name">The name of the keyspace.</param>
 internal sealed record KeyspaceDefinition(string Name)
 {
+    /// <summary>The number of buckets of a keyspace that was created without one, whether it grows or not.</summary>
+    public const int UsualBuckets = 64;
+
     private const string Ring = "ring";
     private const string FollowCallers = "follow-callers";
 
     /// <summary>The keyspace <c>default</c>. Its buckets and their splits are settings of the store.</summary>
     public static KeyspaceDefinition Default { get; } = new(StoreKeyspace.DefaultName);
 
-    /// <summary>The number of buckets, or null for the default.</summary>
+    /// <summary>The number of buckets, or null for the default. It is never the number in use, because released importers take 1 for one order.</summary>
     public int? Buckets { get; init; }
 
     /// <summary>The primary datacenter, <c>follow-callers</c>, or null if the ring spreads the leaders.</summary>
@@ -44,7 +47,8 @@ internal sealed record KeyspaceDefinition(string Name)
     /// <exception cref="FormatException">The policy has a setting that this release does not know.</exception>
     public static KeyspaceDefinition Of(KeyspaceHealthEntry view)
     {
-        var json = new JsonObject { ["name"] = view.Name, ["buckets"] = view.Buckets, ["primary"] = view.FollowsCallers ? FollowCallers : view.Primary };
+        var buckets = view.Grows == true ? Math.Max(view.Buckets, UsualBuckets) : view.Buckets;
+        var json = new JsonObject { ["name"] = view.Name, ["buckets"] = buckets, ["primary"] = view.FollowsCallers ? FollowCallers : view.Primary };
         foreach (var setting in view.Policy.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             var (name, value) = setting.Split('=', 2) is [var left, var right] ? (left, right) : (setting, string.Empty);

@@ -80,7 +80,8 @@ internal sealed class KeyspaceRestorer(CliSession session, bool usesDefaultPlace
 
         var options = new KeyspaceOptions
         {
-            Buckets = keyspace.Buckets,
+            // Without a count, the keyspace has 64 buckets too, and grows if the store can do that.
+            Buckets = keyspace.Buckets == KeyspaceDefinition.UsualBuckets ? null : keyspace.Buckets,
             Primary = keyspace.Primary,
             Policy = keyspace.Policy with { QuotaBytes = null, QuotaRequests = null },
             Timeout = session.PageTimeout,

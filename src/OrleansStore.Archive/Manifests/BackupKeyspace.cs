@@ -1,11 +1,17 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansStore.Archive.Manifests;
 
 /// <summary>A keyspace in a backup.</summary>
 /// <param name="Id">Its number in the store that was backed up.</param>
 /// <param name="Name">Its name.</param>
-/// <param name="BucketCount">The number of its buckets.</param>
+/// <param name="BucketCount">The number of its buckets, or of those in use if it grows.</param>
 internal sealed record BackupKeyspace(uint Id, string Name, int BucketCount)
 {
+    /// <summary>Whether it behaves like a keyspace of 64 buckets, and doubles as it grows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Grows { get; init; }
+
     /// <summary>The name of its primary datacenter, or <c>follow-callers</c>; null if the ring spreads the leaders.</summary>
     public string? Primary { get; init; }
 

@@ -9,7 +9,7 @@ namespace OrleansStore.Archive.Objects;
 /// <remarks>
 /// <code>
 /// offset  0   4 bytes  "OSBM"
-///         4   4        version of the format: 3 if a bucket has layers, else 2 if a keyspace has versioned directories, and otherwise 1
+///         4   4        version of the format: 4 if a keyspace grows, else 3 if a bucket has layers, else 2 if there are versioned directories, else 1
 ///         8   4        s: length of the summary
 ///        12   4        length of the manifest's JSON
 ///        16   4        CRC-32C of the 16 bytes before
@@ -29,6 +29,7 @@ internal static class ManifestFormat
     private const int Version = 1;
     private const int VersioningVersion = 2;
     private const int LayersVersion = 3;
+    private const int GrowingVersion = 4;
     private const int PrefixBytes = 20;
     private const int HeadBytes = 24;
     private const int MaxSummaryBytes = 4 * 1024 * 1024;
@@ -68,9 +69,9 @@ internal static class ManifestFormat
     public static int SummaryEnd(ReadOnlySpan<byte> start)
     {
         Require(start.Length >= HeadBytes && start.StartsWith(Magic) && IsSealed(start[..PrefixBytes]), "its header is not valid");
-        if (NumberAt(start, 4) is var version and not (>= Version and <= LayersVersion))
+        if (NumberAt(start, 4) is var version and not (>= Version and <= GrowingVersion))
         {
-            throw new NotSupportedException($"it has format version {version}, and this release reads up to version {LayersVersion}");
+            throw new NotSupportedException($"it has format version {version}, and this release reads up to version {GrowingVersion}");
         }
 
         Require(NumberAt(start, 8) is > 0 and <= MaxSummaryBytes && NumberAt(start, 12) is > 0 and <= MaxBytes, "its header has an invalid length");
@@ -106,8 +107,10 @@ internal static class ManifestFormat
         return manifest;
     }
 
+    // A release that ignored the mark would restore a growing keyspace with one bucket as one that can never split.
     private static int VersionOf(BackupManifest manifest) =>
-        manifest.Keyspaces.SelectMany(static each => each.Buckets).Any(static each => each.Layers is not null) ? LayersVersion
+        manifest.Keyspaces.Any(static each => each.Grows) ? GrowingVersion
+        : manifest.Keyspaces.SelectMany(static each => each.Buckets).Any(static each => each.Layers is not null) ? LayersVersion
         : manifest.Keyspaces.Any(static each => each.Versioning is not null) ? VersioningVersion
         : Version;
 

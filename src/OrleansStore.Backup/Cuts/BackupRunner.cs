@@ -56,11 +56,13 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
     public static BackupKeyspace Describe(Topology topology, KeyspaceStatus keyspace, int buckets) =>
         new(keyspace.Id.Value, keyspace.Name, buckets)
         {
+            Grows = topology.SplitPlanOf(keyspace.Id).Grows,
             Primary = keyspace.FollowsCallers ? KeyspaceWish.FollowCallers : keyspace.Primary,
             Versioning = keyspace.Versions.Count > 0 ? keyspace.Versions.Reopened().Encode() : null,
 
             // The status does not tell the usual size from none. A new keyspace splits by itself, and the default one does not.
-            Policy = topology.SplitPlanOf(keyspace.Id).SplitBytes is var bytes && buckets > 1 && (bytes > 0) == (keyspace.Id == KeyspaceId.Default)
+            Policy = topology.SplitPlanOf(keyspace.Id).SplitBytes is var bytes && !topology.HasOneOrder(keyspace.Id)
+                && (bytes > 0) == (keyspace.Id == KeyspaceId.Default)
                 ? keyspace.Policy with { SplitBytes = bytes }
                 : keyspace.Policy,
         };

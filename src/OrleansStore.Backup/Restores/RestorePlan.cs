@@ -1,6 +1,7 @@
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Backup.Restores;
@@ -97,6 +98,23 @@ internal static class RestorePlan
         }
     }
 
+    /// <summary>Returns the number of buckets that a growing keyspace needs for its records, because it cannot split while it is loaded.</summary>
+    /// <param name="inUse">The least number.</param>
+    /// <param name="bytes">The size of the records.</param>
+    /// <param name="policy">The policy that the restore sets.</param>
+    /// <param name="present">The settings that apply unless the policy has others.</param>
+    public static int CountBucketsFor(int inUse, long bytes, KeyspacePolicy policy, SplitPlan present)
+    {
+        var plan = present with { SplitBytes = policy.SplitBytes ?? present.SplitBytes, MaxBuckets = policy.MaxBuckets ?? present.MaxBuckets };
+        var (count, size) = (inUse, plan.SplitBytes is > 0 and < SplitPlan.GrowthBytes ? plan.SplitBytes : SplitPlan.GrowthBytes);
+        while (count < Math.Min(SplitPlan.Slots, plan.BucketLimit) && bytes > count * size)
+        {
+            count *= 2;
+        }
+
+        return count;
+    }
+
     public static StoreException DefaultIsNotEmpty() => Refuse(
         $"The keyspace {Keyspace.DefaultName} has records or files, and can be restored only while it is empty. Restore into a new store, or restore it " +
         $"beside the original with --keyspace {Keyspace.DefaultName} --as NAME.");
@@ -122,7 +140,7 @@ internal static class RestorePlan
         {
             ChangeVersions = source.Versioning is null ? null : present => present.With(source.GetVersions()),
         };
-        var splitting = filled is { } existing && topology.CountOf(existing).Value == 1 ? null : source.Policy;
+        var splitting = filled is { } existing && topology.HasOneOrder(existing) ? null : source.Policy;
         keyspace = keyspace with { Policy = keyspace.Policy with { SplitBytes = splitting?.SplitBytes, MaxBuckets = splitting?.MaxBuckets } };
         return !replaces || spec.Replaces ? new KeyspaceRestore(source, keyspace, isResumed, replaces)
             : mark is null ? new KeyspaceRestore(source, keyspace with { MustExist = true }, IsResumed: false, Replaces: false)
@@ -135,14 +153,17 @@ internal static class RestorePlan
     private static KeyspaceWish SpecOf(string name, BackupKeyspace source, bool usesDefaultPlacement)
     {
         var unplaced = new KeyspaceWish(name) { Policy = source.Policy with { Synchronous = null, Asynchronous = null, Witness = null, FileCopies = null } };
+        var placed = new KeyspaceWish(name)
+        {
+            Primary = usesDefaultPlacement && source.Primary != KeyspaceWish.FollowCallers ? null : source.Primary,
+            Policy = usesDefaultPlacement ? unplaced.Policy : source.Policy,
+        };
+        var (spec, count) = source.Name == Keyspace.DefaultName
+            ? (unplaced, Math.Min(source.BucketCount, Topology.MaxKeyspaceBuckets / 4))
+            : (placed, source.BucketCount);
         return name == Keyspace.DefaultName ? unplaced
-            : source.Name == Keyspace.DefaultName ? unplaced with { Buckets = Math.Min(source.BucketCount, Topology.MaxKeyspaceBuckets / 4) }
-            : new KeyspaceWish(name)
-            {
-                Buckets = source.BucketCount,
-                Primary = usesDefaultPlacement && source.Primary != KeyspaceWish.FollowCallers ? null : source.Primary,
-                Policy = usesDefaultPlacement ? unplaced.Policy : source.Policy,
-            };
+            : source.Grows && count <= SplitPlan.Slots ? spec with { BucketsInUse = count }
+            : spec with { Buckets = count };
     }
 
     private static StoreException Invalid(string message) => new(ErrorCode.BadRequest, message);

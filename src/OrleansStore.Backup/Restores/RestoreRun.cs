@@ -136,7 +136,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         List<(KeyspaceRestore Plan, RestoreChannel Channel, bool IsLoaded)> keyspaces = [];
         foreach (var plan in plans)
         {
-            var channel = await CloseAsync(plan, token);
+            var channel = await CloseAsync(plan, contents[plan.Source.Name].RecordBytes, operation, token);
             keyspaces.Add((plan, channel, await BeginAsync(plan, channel, contents[plan.Source.Name].Highest, token)));
         }
 
@@ -170,8 +170,8 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         await router.Directory.CatchUpWithTopologyAsync(token);
     }
 
-    /// <summary>Removes what the keyspace replaces, and creates it with a mark.</summary>
-    private async Task<RestoreChannel> CloseAsync(KeyspaceRestore plan, CancellationToken cancellationToken)
+    /// <summary>Removes what the keyspace replaces, and creates it with a mark. If it grows, it gets enough buckets for its records.</summary>
+    private async Task<RestoreChannel> CloseAsync(KeyspaceRestore plan, long bytes, RunningOperation operation, CancellationToken cancellationToken)
     {
         if (plan is { Replaces: true, IsDefault: false })
         {
@@ -182,7 +182,14 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
             await new RestoreAbort(router).EmptyAsync(new RestoreChannel(router, other), cancellationToken);
         }
 
-        var mark = await router.Status.Restores.MarkAsync(plan.LoadingSpec, spec.MarkedBackup, plan.Source.Name, cancellationToken);
+        if (plan is { IsResumed: false } and ({ IsDefault: true } or { FillsExisting: true }))
+        {
+            await new TargetDoubling(router, plan.Spec, operation.AddNote).RunAsync(bytes, cancellationToken);
+        }
+
+        var keyspace = plan.LoadingSpec;
+        keyspace = keyspace with { BucketsInUse = keyspace.BucketsInUse is { } n ? RestorePlan.CountBucketsFor(n, bytes, keyspace.Policy, default) : null };
+        var mark = await router.Status.Restores.MarkAsync(keyspace, spec.MarkedBackup, plan.Source.Name, cancellationToken);
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         return new RestoreChannel(await router.Directory.OpenAsync(plan.Spec.Name, cancellationToken), mark);
     }

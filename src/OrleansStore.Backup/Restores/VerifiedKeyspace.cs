@@ -33,6 +33,9 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
     /// <summary>The number of records and files that will be loaded, including those that have expired.</summary>
     public long Records { get; private set; }
 
+    /// <summary>The size of the keys and values that will be loaded, without the blocks of files.</summary>
+    public long RecordBytes { get; private set; }
+
     /// <summary>The number of S3 buckets whose lifecycle rules the restore pauses.</summary>
     public int PausedBuckets { get; private set; }
 
@@ -219,6 +222,7 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
             foreach (var (record, _) in chunk)
             {
                 Highest = new Revision(Math.Max(Highest.Value, Math.Max(record.ModifyRevision.Value, record.Version)));
+                RecordBytes += record.Key.Bytes.Length + record.Value.Length;
                 PausedBuckets += LifecyclePause.HasRules(record) ? 1 : 0;
                 SelectVersioning(record.Key);
                 if (record.Key.Namespace == NamespaceId.System)

@@ -61,7 +61,7 @@ internal static class StatusHandler
         var keyspace = KeyspaceHandler.ToAnswer(health.Keyspace);
         return new(
             keyspace.Name, keyspace.Id, keyspace.BucketsInUse ?? keyspace.Buckets, keyspace.Primary, keyspace.State, health.Keyspace.Policy.ToString(),
-            health.Led, health.WithoutMajority, health.Unreachable, keyspace.FollowsCallers);
+            health.Led, health.WithoutMajority, health.Unreachable, keyspace.FollowsCallers, keyspace.BucketsInUse is null ? null : true);
     }
 
     private static double? Milliseconds(TimeSpan? time) => time is { } value ? Math.Round(value.TotalMilliseconds, 3) : null;

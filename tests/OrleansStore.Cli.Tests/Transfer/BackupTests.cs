@@ -42,6 +42,23 @@ public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<Repl
         static (string, bool, uint) Describe(StoreItem item) => (Encoding.UTF8.GetString(item.Key.Bytes.Span), item.ExpiresAt is not null, item.Flags);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task GrowingKeyspace_IsExportedWith64Buckets_AndGrowsAfterItsImport(bool fromSurvivor)
+    {
+        using var store = own.Connect();
+        await store.CreateKeyspaceAsync("growing", new KeyspaceOptions { BucketsInUse = 2 });
+        await RunAsync("put", "a", "1", "-k", "growing");
+
+        var exported = await RunAsync(fromSurvivor ? ["export", "--from-survivor"] : ["export"]);
+        await store.DeleteKeyspaceAsync("growing");
+        (await PipeAsync(exported.Output, "import", "-", "--from", "growing")).Ends(ExitCode.Ok);
+
+        Assert.Contains("""{"name":"growing","buckets":64,"primary":"ring"}""", exported.Lines[0]);
+        var imported = (await store.ListKeyspacesAsync()).Single(static keyspace => keyspace.Name == "growing");
+        Assert.Equal((64, 1, "1"), (imported.Buckets, imported.BucketsInUse, (await RunAsync("get", "a", "-k", "growing")).Lines[0]));
+        await store.DeleteKeyspaceAsync("growing");
+    }
+
     [Fact]
     public async Task FencingTokens_Rise_AfterEachRestoreOfAnEmptyExport_IntoAnotherNumberOfBuckets()
     {
@@ -225,6 +242,7 @@ public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<Repl
         var definition = KeyspaceDefinition.Of(new KeyspaceHealthEntry("orders", 1, 4, "dc1", "active", policy.ToString(), 0, 0, []));
 
         Assert.Equal(new KeyspaceDefinition("orders") { Buckets = 4, Primary = "dc1", Policy = policy }, definition);
+        Assert.Equal(64, KeyspaceDefinition.Of(new KeyspaceHealthEntry("orders", 1, 1, "ring", "active", "", 0, 0, [], Grows: true)).Buckets);
     }
 
     private static string Backup(string keyspaces, params string[] records) => string.Join('\n', [

@@ -173,6 +173,19 @@ public sealed class LayeredBackupTests : IDisposable
         return (id, store.Execute(1, new GetBackupRequest(id, null)).Manifest.Summary);
     }
 
+    // Two calls that hang use up the timeout of a request.
+    private static OperationStatus StartWithRetries(VirtualCluster store, Func<BackupRequest<OperationStatus>> request, int retries = 2)
+    {
+        try
+        {
+            return store.Execute(1, request());
+        }
+        catch (StoreException failure) when (failure.IsTransient && retries > 0)
+        {
+            return StartWithRetries(store, request, retries - 1);
+        }
+    }
+
     /// <summary>Starts a backup, a pruning or a deletion beside the schedule, and may kill a datacenter at a random call to the target.</summary>
     private void StartOperationAndKill(VirtualCluster store, Random random)
     {
@@ -219,7 +232,7 @@ public sealed class LayeredBackupTests : IDisposable
                 restores.ForEach(each => store.Await(each.Started));
                 store.ProcessOf(datacenters).Skew += TimeSpan.FromDays(random.Next(2, 100));
                 store.World.RunFor(TimeSpan.FromSeconds(45));
-                store.Perform(new PruneBackupsRequest(null, retention: null, isDryRun: false));
+                store.Await(StartWithRetries(store, static () => new PruneBackupsRequest(null, retention: null, isDryRun: false)));
                 store.ProcessOf(datacenters).Skew *= datacenters == 1 ? 1 : 0;
                 Assert.Empty(before.Except(ListIds(store)));
             }
@@ -228,10 +241,10 @@ public sealed class LayeredBackupTests : IDisposable
                 // The restore competes with a pruning that would delete its backup.
                 var id = before[random.Next(before.Count)];
                 var expected = Read(store, id);
-                var restore = store.Execute(1, new RestoreRequest(new RestoreSpec(id) { Keyspace = "default", As = $"copy{round}" }));
+                var restore = StartWithRetries(store, () => new RestoreRequest(new RestoreSpec(id) { Keyspace = "default", As = $"copy{round}" }));
                 restores.Add((restore, $"copy{round}", expected));
                 store.RunUntil(() => store.StatusOf(restore) is not { Step: null or "waiting", Ended: null }, TimeSpan.FromMinutes(2));
-                _ = kind == 1 ? store.Perform(new PruneBackupsRequest(null, Retention.Parse("0h"), isDryRun: false)) : null;
+                _ = kind == 1 ? store.Await(StartWithRetries(store, static () => new PruneBackupsRequest(null, Retention.Parse("0h"), isDryRun: false))) : null;
             }
 
             store.World.RunFor(TimeSpan.FromSeconds(random.Next(2, 12)));

@@ -7,6 +7,7 @@ using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Tests.Restores;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Files.Tests.Splits;
@@ -34,12 +35,28 @@ public sealed class ScheduledSplitTests : IDisposable
             && store[1].Buckets.StatusOf(new BucketId(0))?.SplitStage == SplitStage.Preparing
             ? new ValueTask(store.World.Delay(1.2 * Every, store.ProcessOf(1)))
             : default;
-        Schedule(store);
+        Schedule(store, TimeSpan.FromSeconds(8));
 
         store.OrderSplit(4);
 
         RunUnderWrites(store, () => store[1].Buckets.Placement.BucketCount.Value == 4);
         AssertNoBackupFailed(store, "default");
+    }
+
+    // With seven datacenters, a child can lose all replicas that it had when its doubling ended.
+    [Theory, InlineData(3, 0), InlineData(3, 29), InlineData(7, 27)]
+    public void GrowingKeyspace_DoublesUnderASchedule_AndFailsNoBackup(int datacenters, int delaySeconds)
+    {
+        var store = _scene.Start(datacenters, buckets: 8);
+        store.PutKeyspace(new KeyspaceWish("orders"));
+        store.Fill(Records, "orders");
+        Schedule(store, TimeSpan.FromSeconds(3));
+        store.World.RunFor(TimeSpan.FromSeconds(delaySeconds));
+
+        store.OrderSplit(16, "orders");
+
+        RunUnderWrites(store, () => store[1].Splits.Describe("orders").Buckets == 16, "orders");
+        AssertNoBackupFailed(store, "orders");
     }
 
     private static void RunUnderWrites(VirtualCluster store, Func<bool> isDone, string keyspace = "default")
@@ -62,11 +79,10 @@ public sealed class ScheduledSplitTests : IDisposable
         Assert.Equal(store.List(keyspace), store.List("copy"));
     }
 
-    // Each run keeps its cut for some seconds.
-    private void Schedule(VirtualCluster store)
+    private void Schedule(VirtualCluster store, TimeSpan chunkTime)
     {
         _scene.Target.Before = (action, name) =>
-            action == "write" && name.Contains("/chunks/", StringComparison.Ordinal) ? store.World.Delay(TimeSpan.FromSeconds(8)) : Task.CompletedTask;
+            action == "write" && name.Contains("/chunks/", StringComparison.Ordinal) ? store.World.Delay(chunkTime) : Task.CompletedTask;
         store.Execute(1, new SetScheduleRequest("only", new BackupSchedule(Every, Retention.Parse("24h"))));
     }
 }

@@ -2,16 +2,16 @@ using OrleansStore.Embedded.Testing;
 
 namespace OrleansStore.Files.Tests.Splits;
 
-/// <summary>Splits the default keyspace of a store in virtual time.</summary>
+/// <summary>Splits the keyspaces of a store in virtual time.</summary>
 internal static class SplitCalls
 {
-    public static void OrderSplit(this VirtualCluster store, int buckets) =>
-        store.Run(1, () => store[1].Splits.SplitAsync("default", buckets, isDryRun: false, CancellationToken.None));
+    public static void OrderSplit(this VirtualCluster store, int buckets, string keyspace = "default") =>
+        store.Run(1, () => store[1].Splits.SplitAsync(keyspace, buckets, isDryRun: false, CancellationToken.None));
 
-    public static void Split(this VirtualCluster store, int buckets)
+    public static void Split(this VirtualCluster store, int buckets, string keyspace = "default")
     {
-        store.OrderSplit(buckets);
-        store.RunUntil(() => store.Running.All(number => store[number].Buckets.Placement.BucketCount.Value == buckets));
+        store.OrderSplit(buckets, keyspace);
+        store.RunUntil(() => store.Running.All(number => store[number].Splits.Describe(keyspace).Buckets == buckets));
     }
 
     /// <summary>Orders the first doubling, and runs until the first datacenter has divided one bucket.</summary>

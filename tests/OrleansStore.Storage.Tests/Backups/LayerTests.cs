@@ -185,7 +185,7 @@ public sealed class LayerTests
         Assert.Equal(40 + 1 + 2, reads.Count);
     }
 
-    /// <summary>A release without layers takes their manifests for those of a later format, and treats them as this one treats version 4.</summary>
+    /// <summary>A release without layers takes their manifests for those of a later format, and treats them as this one treats version 5.</summary>
     [Fact]
     public async Task Pruning_KeepsAllObjectsOfAManifest_WhoseFormatItDoesNotKnow()
     {
@@ -194,7 +194,8 @@ public sealed class LayerTests
         var id = (await BackUpAsync(store => store.Put(0, "d", "3"))).Summary.Id;
         var (name, manifest) = ($"{Id}/manifests/{id}", _target.Objects[$"{Id}/manifests/{id}"]);
         var unknown = _target.Objects[name] = [.. manifest];
-        Assert.Equal(3, unknown[4]++);
+        Assert.Equal(3, unknown[4]);
+        unknown[4] = 5;
         BinaryPrimitives.WriteUInt32LittleEndian(unknown.AsSpan(16), Castagnoli.Append(0, unknown.AsSpan(0, 16)));
 
         await PrunerOf(Folder).PruneAsync(Retention.Parse("0h"), Noon, isDryRun: false, default);
