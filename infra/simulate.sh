@@ -1,24 +1,25 @@
 #!/usr/bin/env bash
 # Runs the simulation of the whole store over many seeds.
 #
-#   infra/simulate.sh --seeds N [--first-seed S] [--batch B]
-#   infra/simulate.sh --hours H [--first-seed S] [--batch B]
+#   infra/simulate.sh --seeds N [--first-seed S] [--batch B] [--state FILE]
+#   infra/simulate.sh --hours H [--first-seed S] [--batch B] [--state FILE]
 #
-# Seeds are taken in order from S (default: 1,000,000) in batches of B (default: 500), all cores at a time. What a violation says goes to standard error, with the command that replays its seed, and the next
-# batch goes on. At the end, or after Ctrl-C, it prints which seeds were covered, how many of them reached each fault and each rare state, and which seeds failed. Exit code: 0 no violation, 1 violations, or a state that
-# was never reached in 3,000 seeds or more, 2 usage, or the simulation could not be built.
+# Seeds are taken in order from S (default: 1,000,000) in batches of B (default: 500), on all cores. A violation goes to standard error, with the command that
+# replays its seed, and the next batch goes on. At the end, or after Ctrl-C, it prints the seeds that were covered, how many reached each fault and each rare
+# state, and which failed. With --state it saves all that after each batch, and the same command continues there with N further seeds or for H further hours.
+# Exit code: 0 no violation in this call, 1 violations, or a state that 3,000 seeds or more never reached, 2 usage, or the simulation could not be built.
 set -uo pipefail
 
-hours='' seeds='' first=1000000 batch=500
-usage() { sed -n '2,10s/^# \{0,1\}//p' "$0"; }
+hours='' seeds='' saved='' first=1000000 batch=500
+usage() { sed -n '2,/^# Exit/s/^# \{0,1\}//p' "$0"; }
 refuse() { echo "simulate.sh: $1; see --help" >&2; exit 2; }
 while [ $# -gt 0 ]; do
   case $1 in
     --help | -h) usage; exit 0 ;;
-    --hours | --seeds | --first-seed | --batch) [ $# -ge 2 ] || refuse "$1 needs a value" ;;
+    --hours | --seeds | --first-seed | --batch | --state) [ $# -ge 2 ] || refuse "$1 needs a value" ;;
     *) refuse "unknown option $1" ;;
   esac
-  case $1 in --hours) [[ $2 =~ ^[0-9]*\.?[0-9]+$ ]] ;; *) [[ $2 =~ ^[0-9]+$ ]] ;; esac || refuse "$1 is '$2', which is no number"
+  case $1 in --state) saved=$2 ;; --hours) [[ $2 =~ ^[0-9]*\.?[0-9]+$ ]] ;; *) [[ $2 =~ ^[0-9]+$ ]] ;; esac || refuse "$1 is '$2', which is no number"
   case $1 in --hours) hours=$2 ;; --seeds) seeds=$((10#$2)) ;; --first-seed) first=$((10#$2)) ;; --batch) batch=$((10#$2)) ;; esac
   shift 2
 done
@@ -49,8 +50,37 @@ run_batch() {
   fi
 }
 
-covered=0 simulated=0 operations=0 failed=() stopped=''
+covered=0 simulated=0 operations=0 failed=() stopped='' clean=0
 declare -A reached=() missed=()
+
+# The seeds since the last violation count only while the code stays the same.
+code_id=$({ git -C "$root" rev-parse HEAD && git -C "$root" diff HEAD; } 2>/dev/null | cksum)
+
+save() {
+  [ -n "$saved" ] || return 0
+  {
+    printf 'first %s\ncovered %s\nsimulated %s\noperations %s\nclean %s %s\n' "$first" "$covered" "$simulated" "$operations" "$clean" "$code_id"
+    for seed in "${failed[@]}"; do echo "failed $seed"; done
+    for state in "${!reached[@]}"; do echo "reached ${reached[$state]} $state"; done
+    for state in "${!missed[@]}"; do echo "missed 0 $state"; done
+  } >"$saved.new" && mv "$saved.new" "$saved"
+}
+
+if [ -s "$saved" ]; then
+  while read -r name number text; do
+    [[ $number =~ ^[0-9]+$ ]] || name=''
+    case $name in
+      first | covered | simulated | operations) printf -v "$name" %d "$((10#$number))" ;;
+      clean) [ "$text" != "$code_id" ] || clean=$((10#$number)) ;;
+      failed) failed+=("$number") ;;
+      reached) reached[$text]=$((10#$number)) ;;
+      missed) missed[$text]=1 ;;
+      *) refuse "$saved is not a state of this script" ;;
+    esac
+  done <"$saved"
+fi
+save || refuse "$saved cannot be written"
+failed_before=${#failed[@]}
 
 # Few seeds do not reach everything; so many must.
 enough=3000
@@ -59,15 +89,17 @@ report() {
   echo "$covered seeds from $first in $((SECONDS - started)) s: $simulated simulated seconds, $operations operations, $(awk -v o="$operations" -v s="$simulated" 'BEGIN {printf "%.1f", s ? o / s : 0}') per simulated second, ${#failed[@]} violations"
   for state in "${!reached[@]}"; do echo "  $state: ${reached[$state]}"; done | LC_ALL=C sort
   unreached | sed 's/^/  never reached: /'
+  echo "the last $clean seeds passed without a change of the code"
   [ ${#failed[@]} -eq 0 ] || echo "failed seeds: ${failed[*]}"
 }
 trap 'stopped=1' INT TERM
 
-next=$first
+next=$((first + covered))
+last=$((next + ${seeds:-0}))
 while [ -z "$stopped" ]; do
   count=$batch
   if [ -n "$seeds" ]; then
-    left=$((first + seeds - next))
+    left=$((last - next))
     [ "$left" -gt 0 ] || break
     [ "$left" -ge "$count" ] || count=$left
   elif [ "$SECONDS" -ge "$end" ]; then
@@ -80,6 +112,7 @@ while [ -z "$stopped" ]; do
   mapfile -t found < <(grep -oE 'seed [0-9]+ at ' "$log" | awk '{print $2}' | sort -nu)
   if [ ${#found[@]} -gt 0 ]; then
     failed+=("${found[@]}")
+    clean=$((next - 1 - found[-1]))
     grep -E -A 60 'seed [0-9]+ at ' "$log" >&2
   elif [ "$code" -ne 0 ]; then
     # It failed without a violation, so it did not run.
@@ -89,7 +122,7 @@ while [ -z "$stopped" ]; do
   fi
 
   while read -r state; do missed[$state]=1; done < <(sed -nE "s/.*'([^']+)' was never reached.*/\1/p" "$log")
-  covered=$((covered + count))
+  covered=$((covered + count)) clean=$((clean + count))
   read -r batch_simulated batch_operations < <(sed -nE 's/.* seeds from [0-9]+: ([0-9]+) simulated seconds, ([0-9]+) operations.*/\1 \2/p' "$log" | tail -n 1)
   simulated=$((simulated + ${batch_simulated:-0})) operations=$((operations + ${batch_operations:-0}))
   batch_simulated=0 batch_operations=0
@@ -97,9 +130,10 @@ while [ -z "$stopped" ]; do
     reached[$state]=$((${reached[$state]:-0} + times))
   done < <(sed -nE '/ seeds from [0-9]+: /,/^ *$/s/^ +([A-Za-z-]+[A-Za-z -]*: [0-9]+)$/\1/p' "$log")
   next=$((next + count))
+  save || refuse "$saved cannot be written"
   echo "seeds up to $((next - 1)) in $((SECONDS - started)) s, ${#failed[@]} violations" >&2
 done
 
 [ -z "$stopped" ] || echo "stopped; the batch from $next is not counted"
 report
-[ ${#failed[@]} -eq 0 ] && { [ "$covered" -lt "$enough" ] || [ -z "$(unreached)" ]; }
+[ ${#failed[@]} -eq "$failed_before" ] && { [ "$covered" -lt "$enough" ] || [ -z "$(unreached)" ]; }

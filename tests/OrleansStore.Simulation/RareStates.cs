@@ -35,7 +35,7 @@ internal static class RareStates
         // The features of a whole datacenter.
         "crash during bootstrap", "damaged records copied again", "return to the older release", "upgrade finalized under faults",
         "bucket split under faults", "second split under faults", "leader change in a doubling", "child without records",
-        "voters exchanged within a datacenter",
+        "voters exchanged within a datacenter", "growing keyspace doubled", "thousands of overlapping operations",
         "table read", "table read failed", "tables in a joining datacenter",
         "files read back", "copy of a block damaged",
         "backup under faults", "backup failed", "backup met a prepared transaction", "backup restored", "backup with layers equals a full one",

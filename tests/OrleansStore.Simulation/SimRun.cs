@@ -29,7 +29,7 @@ internal sealed class SimRun : IDisposable
     private TimeSpan FaultDuration => TimeSpan.FromSeconds(_cluster.Faults.IsLong ? 30 : 12);
 
     // A run with fewer operations shows little, so the faults go on until there are as many.
-    private int MinOperations => _cluster.Faults.IsLong ? 500 : 20;
+    private int MinOperations => _cluster.Faults.IsDense ? 2_000 : _cluster.Faults.IsLong ? 500 : 20;
 
     /// <summary>Runs a seed to its end. A violation becomes a test failure that says how to replay it.</summary>
     public static SimOutcome Check(ulong seed)
@@ -57,7 +57,7 @@ internal sealed class SimRun : IDisposable
 
     private static List<SimUser> ChooseWorkloads(SimCluster cluster)
     {
-        var (faults, pace) = (cluster.Faults, SimPace.Draw(cluster.Faults.Seed, cluster.Faults.IsLong));
+        var (faults, pace) = (cluster.Faults, SimPace.Draw(cluster.Faults));
         var clients = Many(pace.Clients, number => new SimClient(cluster, pace, number));
         return faults.ReleasesDiffer ? [.. clients, new SimUpgrades(cluster)] :
         [
@@ -131,7 +131,8 @@ internal sealed class SimRun : IDisposable
         }
 
         World.RunFor(FaultDuration);
-        World.Poll(() => _cluster.Checks.History.Operations.Count >= MinOperations, 2 * FaultDuration);
+        World.Poll(() => _cluster.Checks.History.Operations.Count >= MinOperations, (_cluster.Faults.IsDense ? 10 : 2) * FaultDuration);
+        _cluster.Reached("thousands of overlapping operations", _cluster.Faults.IsDense && _cluster.Checks.History.Operations.Count >= MinOperations);
     }
 
     /// <summary>In some runs, a majority must serve while the other datacenters are cut off or have no free space.</summary>

@@ -30,6 +30,22 @@ public sealed class SimulateScriptTests
         Assert.Contains("not linearizable", run.Errors, StringComparison.Ordinal);
     }
 
+    [LinuxFact]
+    public async Task Script_ContinuesFromItsState()
+    {
+        using var folder = new TestFolder();
+        string[] arguments = ["--seeds", "4", "--first-seed", "10", "--batch", "2", "--state", folder.Child("state")];
+
+        var failing = await RunAsync(Right + "; [ $SIM_SEED = 10 ] || { echo 'seed 12 at 00:00:03: not linearizable'; exit 1; }", arguments);
+        var continued = await RunAsync(Right, arguments);
+
+        Assert.Equal((1, 0), (failing.Exit, continued.Exit));
+        Assert.Equal(["ran 14 2", "ran 16 2"], continued.Ran);
+        Assert.All(
+            ["8 seeds from 10", "  fault Crash: 16\n", "the last 5 seeds passed", "failed seeds: 12\n"],
+            part => Assert.Contains(part, continued.Output, StringComparison.Ordinal));
+    }
+
     // A fault that is never injected finds nothing.
     [LinuxTheory]
     [InlineData(1000, 0)]

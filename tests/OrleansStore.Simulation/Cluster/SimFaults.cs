@@ -18,6 +18,11 @@ internal sealed class SimFaults
     /// <summary>Whether the run has many clients and features, and faults for 30 s. Most runs are short, because small ones find most bugs sooner.</summary>
     public required bool IsLong { get; init; }
 
+    /// <summary>
+    /// Whether many clients use four keys without a rest, as in one run of twenty. Batches, queues and conflicts are then full when a fault strikes.
+    /// </summary>
+    public bool IsDense => Seed % 40 is 10 or 31;
+
     public required SimFeatures Features { get; init; }
 
     /// <summary>Whether every bucket has enough voters to lose one. Otherwise only losses that the store has approved occur.</summary>

@@ -73,7 +73,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
     {
         while (!IsStopped)
         {
-            await World.Delay(World.Milliseconds(250));
+            await World.Delay(pace.IsDense ? SimPace.UntilBurst(World.Time) : World.Milliseconds(250));
             if (pace.RestAt(World.Time) is var rest && rest > TimeSpan.Zero)
             {
                 await World.Delay(rest);
@@ -113,15 +113,17 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
         }
     }
 
+    private StoreKey AnyKey() => pace.IsDense ? Keys[^(1 + Next(KeysPerGroup + 1))] : Keys[Next(Keys.Length)];
+
     private Task ReadOrWriteAsync(StoreRouter store, TimeSpan timeout) =>
-        Next(10) < 4 ? ReadAsync(store, Keys[Next(Keys.Length)], timeout) : WriteAsync(store, timeout);
+        Next(10) < 4 ? ReadAsync(store, AnyKey(), timeout) : WriteAsync(store, timeout);
 
     /// <summary>
     /// Puts a record that expires soon, beside one of the keys. The history knows nothing of it: that it goes in time is seen in the replicas.
     /// </summary>
     private async Task PutExpiringAsync(StoreRouter store, TimeSpan timeout)
     {
-        var key = StoreKey.FromText($"{{{Encoding.UTF8.GetString(Keys[Next(Keys.Length)].Bytes.Span)}}}/expiring");
+        var key = StoreKey.FromText($"{{{Encoding.UTF8.GetString(AnyKey().Bytes.Span)}}}/expiring");
         var mark = NextMark();
         var put = Operation.Put(key, SimMarks.ToValue(mark), "text/plain", Expiry.After(TimeSpan.FromMilliseconds(200 + Next(3_000))));
         var call = store.WriteAsync(Transaction.Of(put), default, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
@@ -139,7 +141,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
     /// </summary>
     private async Task BranchAsync(StoreRouter store, TimeSpan timeout)
     {
-        var place = $"{{{Encoding.UTF8.GetString(Keys[Next(Keys.Length)].Bytes.Span)}}}/branching/";
+        var place = $"{{{Encoding.UTF8.GetString(AnyKey().Bytes.Span)}}}/branching/";
         var (record, other, count) = (StoreKey.FromText(place + "record"), StoreKey.FromText(place + "other"), StoreKey.FromText(place + "count"));
         var (mark, otherMark) = (NextMark(), NextMark());
         var deletion = Next(2) == 0 ? Operation.Delete(record) : Operation.DeleteRange(KeyRange.OfPrefix(place + "rec"));
@@ -167,7 +169,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
     /// <summary>Reads a key as it was after an earlier revision, or at a time that others ask for, too.</summary>
     private async Task ReadPastAsync(StoreRouter store, TimeSpan timeout)
     {
-        var key = Keys[Next(Keys.Length)];
+        var key = AnyKey();
         var known = _revisions.GetValueOrDefault(key);
         var isTime = known.Value == 0 || Next(2) == 0;
         var time = new WallTime(World.UtcNow.ToUnixTimeMilliseconds() / SharedMoment * SharedMoment);
@@ -216,7 +218,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
     /// </summary>
     private async Task DeletePrefixAsync(StoreRouter store, TimeSpan timeout)
     {
-        var prefix = Encoding.UTF8.GetBytes($"{{{Encoding.UTF8.GetString(Keys[Next(Keys.Length)].Bytes.Span)}}}/branching/");
+        var prefix = Encoding.UTF8.GetBytes($"{{{Encoding.UTF8.GetString(AnyKey().Bytes.Span)}}}/branching/");
         var call = store.DeletePrefixAsync(new PrefixDeletion(NamespaceId.Default, prefix), new RequestContext(timeout, Principal), CancellationToken.None)
             .AsTask();
         if (await IsAnsweredAsync(call, timeout + Grace))
@@ -317,7 +319,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
 
     private (string Kind, Transaction Transaction) Draw(ulong mark)
     {
-        var key = Keys[Next(Keys.Length)];
+        var key = AnyKey();
         var put = Operation.Put(key, SimMarks.ToValue(mark), "text/plain");
         switch (Next(10))
         {

@@ -13,6 +13,7 @@ internal sealed class SimSplits(SimCluster cluster) : SimUser(cluster)
             .Where(name => name != Cluster.WorkKeyspace && !Cluster.PlacementOf(name).HasOneOrder);
         var doublings = others.Select(name => SplitAsync(name, 2 * Cluster.PlacementOf(name).BucketCount.Value));
         await Task.WhenAll([SplitAsync(Cluster.WorkKeyspace, SimCluster.BucketCount), .. doublings]);
+        Cluster.Reached("growing keyspace doubled", Cluster.Grows);
     }
 
     private async Task SplitAsync(string keyspace, int buckets)
