@@ -42,6 +42,10 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
             Require(World.Time < end, VerifiedProperty.Liveness, $"a healthy store does not list its records, or has not ended {string.Join(", ", _ending)}");
             World.RunFor(TimeSpan.FromSeconds(1));
         }
+
+        var deletion = World.Outside.Start(DeleteKeptAsync);
+        Cluster.Checks.Supervise(deletion);
+        Cluster.Machines.RunUntil(() => deletion.IsCompleted);
     }
 
     protected override async Task WorkAsync()
@@ -111,6 +115,16 @@ internal sealed class SimBulk(SimCluster cluster) : SimUser(cluster)
 
         Cluster.Reached("list of several pages", listed.Count > 8);
         return true;
+    }
+
+    /// <summary>A deletion that expects the right count must not be refused, however many buckets have its keys.</summary>
+    private async Task DeleteKeptAsync()
+    {
+        var deletion = new PrefixDeletion(NamespaceId.Default, Encoding.ASCII.GetBytes(Kept)) { Expected = (await ListAsync(Kept))?.Count };
+        if (await CallAsync((store, context) => store.DeletePrefixAsync(deletion, context, default)) is { Status: WriteStatus.PreconditionFailed } refusal)
+        {
+            Require(refusal.Count != deletion.Expected, VerifiedProperty.Keyspaces, $"a deletion was refused although it expected its {refusal.Count} records");
+        }
     }
 
     private async Task<bool> HaveAllEndedAsync()
