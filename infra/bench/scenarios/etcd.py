@@ -12,7 +12,7 @@ from scenarios.client import Etcd, find_leader, running
 from servers import ROOT, Servers, Store, run, workspace
 from workloads import FILL, KEYS, LOADS, MARK, Load, Request
 
-PROXY_OFFSET = 100
+PROXY_OFFSET = 500
 BUSY_CALLERS = 16
 IDLE_CORES = 0.3
 
@@ -58,7 +58,7 @@ class Side:
 
     def drive(self, requests: str, callers: int, seconds: float, is_spread: bool = False, mark: str | None = None) -> list[subprocess.Popen[bytes]]:
         ports = self.find_ports()[:3 if is_spread else 1]
-        source = [f"{requests}.rest", "-"] if self.name == "rest" else [f"{requests}.grpc", pathlib.Path(f"{requests}.method").read_text()]
+        source = [f"{requests}.rest", "-"] if self.name.startswith("rest") else [f"{requests}.grpc", pathlib.Path(f"{requests}.method").read_text()]
         arguments = [f"{callers // len(ports)}", f"{seconds}", *source, *([mark] if mark else [])]
         return [subprocess.Popen(["./drive", f"{port}", *arguments], stdout=subprocess.PIPE) for port in ports]
 
@@ -93,19 +93,26 @@ class Side:
 
 
 def start(stack: contextlib.ExitStack, programs: pathlib.Path, args: argparse.Namespace) -> list[Side]:
-    etcd_port, port, offset = args.first_port, args.first_port + 40, PROXY_OFFSET if args.rtt else 0
+    etcd_port, offset = args.first_port, PROXY_OFFSET if args.rtt else 0
+    ports = {buckets: args.first_port + 40 * number for number, buckets in enumerate(args.buckets, 1)}
     if args.rtt:
-        stack.enter_context(delayed([first + i for first in (etcd_port + 10, port + 20) for i in (1, 2, 3)], offset, args.rtt / 1000))
+        peers = [etcd_port + 10, *(port + 20 for port in ports.values())]
+        stack.enter_context(delayed([first + i for first in peers for i in (1, 2, 3)], offset, args.rtt / 1000))
     etcd = stack.enter_context(running(Etcd(etcd_port, offset)))
-    flags = ["--buckets", f"{args.buckets}", "--etcd", f"127.0.0.1:{port // 10 + 3}{{}}"]
-    store = stack.enter_context(running(Store("store", (args.silo or programs / "silo") / "OrleansStore.Silo", port, flags, proxy_offset=offset)))
 
     def leader_first() -> list[int]:
         leader = find_leader(etcd.addresses)
         return [int(address.rsplit(":", 1)[1]) for address in sorted(etcd.addresses, key=lambda address: address != leader)]
 
-    firsts = {"rest": port, "front": port + 30}
-    return [Side("etcd", etcd, leader_first), *(Side(name, store, [firsts[name] + i for i in (1, 2, 3)].copy) for name in args.sides)]
+    sides, server = [Side("etcd", etcd, leader_first)], (args.silo or programs / "silo") / "OrleansStore.Silo"
+    for buckets, port in ports.items():
+        flags = ["--buckets", buckets, "--etcd", f"127.0.0.1:{port // 10 + 3}{{}}"]
+        store = stack.enter_context(running(Store(f"store-{buckets}-", server, port, flags, proxy_offset=offset)))
+        if "rest" in args.sides:
+            sides.append(Side(f"rest {buckets}", store, [port + i for i in (1, 2, 3)].copy))
+        if "front" in args.sides and buckets == args.buckets[0]:
+            sides.append(Side("front", store, [port + 30 + i for i in (1, 2, 3)].copy))
+    return sides
 
 
 def compare(name: str, sides: list[Side], args: argparse.Namespace) -> None:
@@ -123,7 +130,7 @@ def compare(name: str, sides: list[Side], args: argparse.Namespace) -> None:
         rate, p50, p99 = map(statistics.median, zip(*((each.result.rate, each.result.p50, each.result.p99) for each in own)))
         used = statistics.median(each.processor_seconds for each in own)
         print(
-            f"{name:17} {side.name:5} {rate:6.0f}/s  ratio {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})  "
+            f"{name:17} {side.name:9} {rate:6.0f}/s  ratio {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})  "
             f"p50 {p50:6.1f} ms  p99 {p99:6.1f} ms  processor {used * 1e6:6.0f} µs", flush=True)
 
 
@@ -133,8 +140,9 @@ def main() -> None:
     parser.add_argument("--sides", nargs="+", choices=["rest", "front"], default=["rest"])
     parser.add_argument("--rtt", type=int, default=0, help="the round trip between the servers in milliseconds")
     parser.add_argument("--silo", type=lambda path: pathlib.Path(path).resolve(), help="a folder with another published server")
+    parser.add_argument("--buckets", nargs="+", default=["auto", "64"], help="one store for each value of the server's flag")
     parser.add_argument("--first-port", type=int, default=15100, help="a multiple of 10")
-    for name, default in (("buckets", 64), ("rounds", 3), ("seconds", 2), ("warm-up", 6), ("first-warm-up", 30)):
+    for name, default in (("rounds", 7), ("seconds", 2), ("warm-up", 6), ("first-warm-up", 30)):
         parser.add_argument(f"--{name}", type=int, default=default)
     args = parser.parse_args()
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)

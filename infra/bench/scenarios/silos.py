@@ -30,7 +30,7 @@ def in_parallel(count: int, action: Callable[[int], object]) -> None:
 class Store(servers.Servers):
     """Three datacenters to which silos can be added. It uses 30 ports, and the folder NAME/SILO for each silo."""
 
-    def __init__(self, name: str, programs: pathlib.Path, port: int, buckets: int, flags: list[str]) -> None:
+    def __init__(self, name: str, programs: pathlib.Path, port: int, buckets: int | str, flags: list[str]) -> None:
         super().__init__(name, [], [])
         self.programs, self.port, self.flags = programs, port, flags
         self.names: list[str] = []
