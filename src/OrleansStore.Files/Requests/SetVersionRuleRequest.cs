@@ -75,10 +75,10 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
             return null;
         }
 
-        var begins = CreatesMarker && scope.Records.Rules.Versions.OfDirectory(directory) is null;
-
         // A repeated request finds the rule in force, and cannot tell that the time is missing. So it is stored before the change too.
-        await (begins && !lacksMarker ? NoteBeginningAsync(scope, cancellationToken) : Task.CompletedTask);
+        var begins = CreatesMarker && scope.Records.Rules.Versions.OfDirectory(directory) is null;
+        await (lacksMarker ? CreateMarkerAsync(scope, cancellationToken) : Task.CompletedTask);
+        await (begins ? NoteBeginningAsync(scope, cancellationToken) : Task.CompletedTask);
         var keyspace = await router.Status.PutKeyspaceAsync(new(router.Routes.Name) { MustExist = true, ChangeVersions = Apply }, cancellationToken);
         var result = keyspace.Versions.OfDirectory(directory);
         if (result is { IsLocked: true } && rule is null or { IsSuspended: true })
@@ -88,7 +88,6 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
 
         try
         {
-            await (lacksMarker ? CreateMarkerAsync(scope, cancellationToken) : Task.CompletedTask);
             await (begins ? NoteBeginningAsync(scope, cancellationToken) : Task.CompletedTask);
         }
         catch (StoreException failure)
@@ -110,8 +109,7 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
     {
         try
         {
-            var marker = new FileDescription { Attributes = BucketMarker.WithVersionedSince(ProtocolAttributes.None, scope.Router.Wall) };
-            var put = new FilePut(scope, marker.ApplyTo(directory), new FileTerms { MustNotExist = true });
+            var put = new FilePut(scope, FileDescription.None.ApplyTo(directory), new FileTerms { MustNotExist = true });
             await put.RunAsync(new FileBody(Stream.Null) { Length = 0 }, request: null, cancellationToken);
         }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.PreconditionFailed)

@@ -22,7 +22,7 @@ public sealed class VersioningStartTests
         store.Execute(2, Enable());
 
         using var marker = store.Execute(2, new OpenFileRequest("docs/"));
-        Assert.True(BucketMarker.FindVersionedSince(marker!.Info) >= before);
+        Assert.InRange(BucketMarker.FindVersionedSince(marker!.Info)?.UnixMilliseconds ?? 0, before.UnixMilliseconds, store[2].Buckets.Wall.UnixMilliseconds);
 
         static SetVersionRuleRequest Enable() => new("docs/", new()) { CreatesMarker = true };
     }
