@@ -18,7 +18,7 @@ internal static class BackupPin
     {
         var (pin, isPinned) = (BackupId.ForPin(folder.Store, service.Time.GetUtcNow(), service.Random.NextUInt64()), false);
         var name = $"{Area.Runs}/{pin}";
-        await RunnerLock.TryRunAsync(service.Store, service.Time, LockOf(pin), TimeSpan.Zero, RunPinnedAsync, stopping);
+        await RunnerLock.TryRunAsync(service.Store, service.Time, service.Random, LockOf(pin), TimeSpan.Zero, RunPinnedAsync, stopping);
 
         // A store or a target that takes no writes gets no backups either, so the restore may hold their lock.
         await (isPinned ? Task.CompletedTask : service.LockOf(target).RunAsync((_, token) => work(token), stopping));

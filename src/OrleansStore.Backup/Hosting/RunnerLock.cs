@@ -34,10 +34,12 @@ internal sealed class RunnerLock
     /// <returns>False if another runner held the lock for all of <paramref name="wait"/>.</returns>
     /// <exception cref="StoreException">The store did not serve the request for the lock, or the lock was lost.</exception>
     public static async Task<bool> TryRunAsync(
-        IStoreService store, TimeProvider time, string name, TimeSpan wait, Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
+        IStoreService store, TimeProvider time, IRandomSource random, string name, TimeSpan wait, Func<RunnerLock, CancellationToken, Task> work,
+        CancellationToken cancellationToken)
     {
         var request = new AcquireLockRequest(Placement.Keyspace.DefaultName, StoreKey.FromText(name), TimeToLive, identity: default, time)
         {
+            Nonce = LockNonce.Create(Placement.Keyspace.DefaultName, random.NextUInt64()),
             Wait = wait,
             Value = Encoding.UTF8.GetBytes(store.Datacenter),
         };

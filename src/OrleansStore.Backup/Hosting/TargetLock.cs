@@ -56,7 +56,7 @@ internal sealed class TargetLock(BackupEnvironment environment, string name, str
         return hasRun;
 
         Task<bool> TryAsync(string lockName, Func<RunnerLock, CancellationToken, Task> step, CancellationToken token) =>
-            RunnerLock.TryRunAsync(environment.Store, environment.Time, lockName, wait, step, token);
+            RunnerLock.TryRunAsync(environment.Store, environment.Time, environment.Random, lockName, wait, step, token);
     }
 
     private static Task DoNothingAsync(RunnerLock held, CancellationToken cancellationToken) => Task.CompletedTask;
