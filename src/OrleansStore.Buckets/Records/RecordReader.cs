@@ -68,6 +68,21 @@ public readonly struct RecordReader
         }
     }
 
+    /// <summary>Returns false if a range certainly has no record. It allocates nothing, and reads no table.</summary>
+    internal bool MayHaveAnyIn(KeyRange range)
+    {
+        if (range.Namespace == NamespaceId.Versions || _records.StoredCount > 0)
+        {
+            return true;
+        }
+
+        Span<byte> start = stackalloc byte[PackedRecord.NamespaceBytes + range.Start.Length];
+        PackedRecord.WriteMapKey(start, range.Namespace, range.Start.Span);
+        var cursor = _records.Resident.Seek(start);
+        return cursor.MoveNext() && ByKey.Of(cursor.Current) is var first && first.StartsWith(start[..PackedRecord.NamespaceBytes])
+            && !IsAtOrAfter(first[PackedRecord.NamespaceBytes..], range.End.Span);
+    }
+
     /// <summary>Counts the records of a range in logarithmic time.</summary>
     internal int CountIn(KeyRange range) =>
         range.IsEmpty ? 0

@@ -64,15 +64,20 @@ internal sealed class SiloScanner(
     /// <summary>Reads one view after the other, so that only one cursor is open. The bound falls quickly, and most views then cost a single seek.</summary>
     private static ScanPage Read(ScanRequest request, IEnumerable<ReplicaView> views)
     {
+        var range = RangeOf(request);
         if (request.IncludeTotals)
         {
-            var range = RangeOf(request);
             return PageMerge.OfCount(views.Sum(view => (long)view.Records.CountIn(range)));
         }
 
         var merge = new PageMerge(request);
         foreach (var view in views)
         {
+            if (!view.Records.MayHaveAnyIn(!request.IsDescending && merge.Bound is { } bound ? new KeyRange(range.Namespace, range.Start, bound) : range))
+            {
+                continue;
+            }
+
             foreach (var record in view.Records.Range(request))
             {
                 if (merge.Admit(record.Key))
