@@ -89,6 +89,7 @@ LOADS = {
     "get-all": Load(72, get_any, is_spread=True, variants=KEYS),
     "list-10": Load(16, list_ten),
     "list-10-busy-all": Load(24, list_ten, is_spread=True, is_busy=True),
+    "txn-2": Load(64, lambda _: transaction(2), variants=10_000),
     "txn-20": Load(16, lambda _: transaction(20)),
     "txn-20-all": Load(24, lambda _: transaction(20), is_spread=True),
     "txn-hot-all": Load(24, lambda _: transaction(2, among=50), is_spread=True),

@@ -177,7 +177,8 @@ internal sealed class SimCluster : IDisposable
         if (Faults.Uses(SimFeatures.Splits))
         {
             var doublings = (byte)int.Log2(BucketCount / FoundingBuckets);
-            _work = PlacementMap.Create(Placement.Topology.AmendWithPlan(_work.Keyspace, new(doublings, doublings, 0, 0) { Grows = Grows })).In(_work.Keyspace)!;
+            var topology = Placement.Topology.AmendWithPlan(_work.Keyspace, new(doublings, doublings, 0, 0) { Grows = Grows });
+            _work = PlacementMap.Create(topology).In(_work.Keyspace)!;
         }
 
         Buckets = [.. _work.Buckets];
