@@ -1,6 +1,7 @@
 """Measures growing keyspaces in a store of three datacenters.
 
   imported  imports --records into a new keyspace with two silos in each datacenter, while a caller puts records
+  doubled   fills one bucket almost to the size at which it doubles, and then doubles it six times while a caller puts records
   lock      keeps a lock alive beside large puts in the same keyspace, with one bucket in use and with 64
 
 The exit code is 1 if a caller sees an error, a record is missing, or a silo gets no bucket.
@@ -70,6 +71,21 @@ def imported(options: argparse.Namespace) -> None:
             sys.exit(f"The keyspace has {count} records.")
 
 
+def doubled(options: argparse.Namespace) -> None:
+    write_records("records.ndjson", 1_500_000)
+    with started(options, pairs=False) as store:
+        store.ostore("keyspace create orders")
+        store.ostore("import records.ndjson --keyspace orders", tuple(DATACENTERS))
+        for datacenter in DATACENTERS:
+            store.call(f"{ORDERS}/kv/warm", b"1", datacenter)
+        while (count := store.call(ORDERS)["bucketsInUse"]) < 64:
+            began = time.monotonic()
+            with repeating(lambda number: store.call(f"{ORDERS}/kv/probe/{number}", b"1", DATACENTERS[number % 3]), pause=0.01, callers=4) as puts:
+                store.ostore(f"keyspace split orders --buckets {2 * count} --wait 5m")
+                time.sleep(3)  # The leaders of the children move after the doubling.
+            print(f"{count} to {2 * count} buckets took {time.monotonic() - began - 3:.0f} s; {len(puts)} puts beside it: {describe(puts)}", flush=True)
+
+
 def lock(options: argparse.Namespace) -> None:
     with started(options, pairs=False) as store:
         for name, count in ("growing", ""), ("fixed", "--buckets 64"):
@@ -91,7 +107,7 @@ def measure_lock(store: Store, keyspace: str) -> None:
 
 
 def main() -> None:
-    steps = {step.__name__: step for step in (imported, lock)}
+    steps = {step.__name__: step for step in (imported, doubled, lock)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--steps", nargs="+", choices=steps, default=list(steps))
     parser.add_argument("--records", type=int, default=5_000_000, help="imported: the number of records, each with a value of 100 bytes")
