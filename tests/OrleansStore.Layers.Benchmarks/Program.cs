@@ -8,7 +8,7 @@ using var client = new HttpStore(new StoreClientOptions { Endpoints = addresses,
 var (buckets, number) = (int.Parse(args[3], CultureInfo.InvariantCulture), int.Parse(args[4], CultureInfo.InvariantCulture));
 if (buckets > 0)
 {
-    await client.CreateKeyspaceAsync(args[2], new() { Buckets = buckets });
+    await client.CreateKeyspaceAsync(args[2], new() { BucketsInUse = buckets });
 }
 
 var store = client.InKeyspace(args[2]);

@@ -1,4 +1,4 @@
-"""Measures the packages OrleansStore.Documents and OrleansStore.Queues, in a keyspace of one bucket and in one of 64.
+"""Measures the packages OrleansStore.Documents and OrleansStore.Queues, in growing keyspaces with one bucket in use and with 64.
 
   trips  round trips and claims, with three datacenters 150 ms apart and the client beside the first
   rates  documents and jobs per second beside plain puts, and claims, with three datacenters side by side
@@ -45,7 +45,7 @@ def main() -> None:
         if offset:
             stack.enter_context(delayed([port + 21, port + 22, port + 23], offset, ROUND_TRIP_MS / 1000))
         datacenters = 1 if options.measure == "sizes" else 3
-        store = Store("dc", programs / "silo/OrleansStore.Silo", port, ["--buckets", "1"], datacenters=datacenters, proxy_offset=offset)
+        store = Store("dc", programs / "silo/OrleansStore.Silo", port, ["--buckets", "auto"], datacenters=datacenters, proxy_offset=offset)
         stack.enter_context(contextlib.closing(store)).wait_until_ready()
         client = [str(programs / "load/OrleansStore.Layers.Benchmarks"), store.address if offset else ",".join(store.addresses)]
         for buckets in options.buckets:

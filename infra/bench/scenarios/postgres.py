@@ -133,7 +133,7 @@ def main():
     parser.add_argument("--keys", type=int, default=20_000)
     parser.add_argument("--seconds", type=int, default=4)
     parser.add_argument("--warm-up", type=int, default=30, help="the seconds of puts before the first round")
-    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--rounds", type=int, default=7)
     parser.add_argument("--first-port", type=int, default=15600, help="each side uses 100 ports")
     args = parser.parse_args()
     origin, results = pathlib.Path.cwd(), {}

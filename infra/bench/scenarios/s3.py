@@ -3,7 +3,8 @@
   infra/bench/run.py s3 [--rounds R] [--systems A,B] [--bin DIR] [--first-port P] [--measure PROGRAM]
 
 The systems take turns on loopback. A turn sends and fetches 256 MiB of random bytes with curl, and then puts and gets
-objects of 4 KiB with wrk on 16 connections for 5 s. The first round warms up, and the figures are the medians of the others. All URLs are signed in advance.
+objects of 4 KiB with wrk on 16 connections for 5 s. The first round warms up, and the figures are the medians and ranges of the others.
+All URLs are signed in advance.
 
 Needs curl, wrk, boto3, weed and minio. --bin names a folder with published copies of the server and the command line in silo/ and cli/; by default they are
 published now. --measure runs another program for each turn instead, with the endpoint, the key, the secret and the process ids as arguments.
@@ -83,7 +84,7 @@ def measure(endpoint, bucket):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--rounds", type=int, default=7)
     parser.add_argument("--first-port", type=int, default=15800, help="a multiple of 10")
     parser.add_argument("--systems", default="three-datacenters,seaweedfs,one-datacenter,minio")
     for name in ("bin", "measure"):
@@ -115,6 +116,6 @@ def main():
                 else:
                     turns.append(measure(endpoint, f"round-{number}"))
         if not args.measure:
-            print(f"{'':18} {'MiB/s up':>9} {'down':>9} {'puts/s':>9} {'gets/s':>9}")
+            print("| system | MiB/s up | MiB/s down | puts/s | gets/s |\n|---|---|---|---|---|")
             for name, (_, _, turns) in systems.items():
-                print(f"{name:18}", *(f"{statistics.median(column):9.0f}" for column in zip(*turns[1:])))
+                print(f"| {name} |", *(f"{statistics.median(column):,.0f} ({min(column):,.0f} to {max(column):,.0f}) |" for column in zip(*turns[1:])))
