@@ -46,7 +46,7 @@ public sealed class DocumentTransaction<T>
     /// <summary>Creates or replaces a whole document.</summary>
     /// <param name="id">Any text of 1 to 256 bytes.</param>
     /// <param name="document">The document.</param>
-    /// <param name="condition">What the stored document must meet, such as <see cref="WriteCondition.NotExists"/>; nothing by default.</param>
+    /// <param name="condition">A condition on the stored document, such as <see cref="WriteCondition.NotExists"/>. By default there is none.</param>
     /// <param name="timeToLive">As <see cref="WriteOptions.TimeToLive"/>. The index entries expire with the document.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="UniqueIndexException">Another document has the same value in a unique index.</exception>

@@ -3,7 +3,7 @@ namespace OrleansStore.Documents;
 /// <summary>A document that does not agree with an index.</summary>
 /// <param name="Index">The name of the index.</param>
 /// <param name="DocumentId">The id of the document.</param>
-/// <param name="Message">What is wrong. It contains no values of the document.</param>
+/// <param name="Message">A description of the problem. It contains no values of the document.</param>
 public sealed record IndexProblem(string Index, string DocumentId, string Message)
 {
     /// <inheritdoc/>

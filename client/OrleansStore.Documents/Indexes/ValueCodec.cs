@@ -5,7 +5,7 @@ using OrleansStore.Documents.Names;
 
 namespace OrleansStore.Documents.Indexes;
 
-/// <summary>What an indexed member holds. The names are stored.</summary>
+/// <summary>The kind of value of an indexed member. The names are stored.</summary>
 internal enum ValueKind
 {
     Text = 1,

@@ -31,7 +31,7 @@ internal sealed class DocumentWriter(StoredCollection collection, StoreTransacti
     /// <param name="id">The id.</param>
     /// <param name="json">The document; null to delete it.</param>
     /// <param name="expiry">The expiry of the document and its entries; null to keep it.</param>
-    /// <param name="condition">What the stored document must meet.</param>
+    /// <param name="condition">A condition on the stored document.</param>
     /// <param name="cancellationToken">Cancels the reads.</param>
     public async ValueTask<bool> WriteAsync(
         string id, ReadOnlyMemory<byte>? json, Expiry? expiry, WriteCondition condition, CancellationToken cancellationToken)

@@ -88,5 +88,5 @@ internal static class TimeGaps
 /// <summary>A time without backups.</summary>
 /// <param name="From">The time of the last backup before it.</param>
 /// <param name="To">The time of the first backup after it.</param>
-/// <param name="Present">What the present would be without this gap and the later ones.</param>
+/// <param name="Present">The current time without this gap and the later ones.</param>
 internal sealed record TimeGap(DateTimeOffset From, DateTimeOffset To, DateTimeOffset Present);
