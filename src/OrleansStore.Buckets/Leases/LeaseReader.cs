@@ -1,16 +1,15 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Records;
-using OrleansStore.Buckets.StateMachine.Changes;
 
 namespace OrleansStore.Buckets.Leases;
 
 /// <summary>Reads the leases that a bucket owns or refers to, and checks writes against their limits.</summary>
-internal sealed class LeaseReader(BucketSettings settings, RecordTable records)
+/// <param name="records">The records of the bucket.</param>
+/// <param name="countFactor">Returns the factor by which the bucket's present policy raises the limits.</param>
+internal sealed class LeaseReader(RecordTable records, Func<int> countFactor)
 {
     // The key prefix of lease records.
     private static readonly StoreKey AllLeases = new(NamespaceId.System, "E{"u8.ToArray());
-
-    private int Factor => settings.Policy.CountFactor;
 
     /// <summary>Returns the leases that this bucket owns. Enumerate them before the next command.</summary>
     public IEnumerable<PackedLease> ReadOwned() =>
@@ -61,7 +60,7 @@ internal sealed class LeaseReader(BucketSettings settings, RecordTable records)
 
                 granted = LocalLease.Read(operation.Value.Span) is null ? granted : lease.Owner;
             }
-            else if (records.Own.OutboxMessages >= Factor * StoreLimits.MaxErrands && LeaseId.IsBucket(operation.Key, out _, out _))
+            else if (records.Own.OutboxMessages >= countFactor() * StoreLimits.MaxErrands && LeaseId.IsBucket(operation.Key, out _, out _))
             {
                 return WriteStatus.Throttled;
             }
@@ -78,7 +77,7 @@ internal sealed class LeaseReader(BucketSettings settings, RecordTable records)
             return WriteStatus.LeaseEnded;
         }
 
-        var limit = LocalLease.Read(record.Value.Span) is null ? Factor * StoreLimits.MaxLeaseRecords : LocalLease.MaxRecords;
+        var limit = LocalLease.Read(record.Value.Span) is null ? countFactor() * StoreLimits.MaxLeaseRecords : LocalLease.MaxRecords;
         return records.CountOwnedBy(lease.Owner) >= limit && !(records.Reader.TryGet(key, out var present) && present.Owner == lease.Owner)
             ? WriteStatus.LeaseLimit
             : null;
@@ -86,7 +85,7 @@ internal sealed class LeaseReader(BucketSettings settings, RecordTable records)
 
     /// <summary>Returns the reason the record of a lease cannot be put, or null if it can.</summary>
     private WriteStatus? FindGrantObstacle(Operation put) =>
-        records.Own.Leases >= (LocalLease.Read(put.Value.Span) is null ? Factor * StoreLimits.MaxLeases : LocalLease.MaxLeases)
+        records.Own.Leases >= (LocalLease.Read(put.Value.Span) is null ? countFactor() * StoreLimits.MaxLeases : LocalLease.MaxLeases)
         && !records.Reader.TryGet(put.Key, out _)
             ? WriteStatus.LeaseLimit
             : null;

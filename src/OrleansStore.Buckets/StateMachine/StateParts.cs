@@ -26,7 +26,7 @@ internal sealed class StateParts
         journal.Records = records;
         Tables = new StateTables(records, keys, journal, tables);
         Outbox = new OutboxReader(records);
-        Leases = new LeaseReader(settings, records);
+        Leases = new LeaseReader(records, () => settings.Policy.CountFactor);
         Effects = new StepEffects(settings, records);
         Writer = new RecordWriter(settings, journal, records, Outbox, Effects);
         Deduplicator = new Deduplicator(settings, journal, records, sessions, keys);
