@@ -1,4 +1,5 @@
 using OrleansStore.Storage.Encryption;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Silo.Hosting;
 
@@ -24,6 +25,7 @@ internal readonly record struct Failure(ExitCode Code, string Message)
         StoreException { Code: ErrorCode.DataFolderInUse } => new Failure(ExitCode.DataFolderInUse, exception.Message),
         StoreException { Code: ErrorCode.IdentityMismatch } => new Failure(ExitCode.BadSettings, exception.Message),
         ArgumentException when isStarting => new Failure(ExitCode.BadSettings, exception.Message),
+        DiskFullException => new Failure(ExitCode.Failed, $"{exception.Message} Free some space on that volume, and start the server again."),
         StoreException or IOException or UnauthorizedAccessException => new Failure(ExitCode.Failed, exception.Message),
         _ => new Failure(ExitCode.Failed, $"Internal error: {exception}"),
     };

@@ -16,6 +16,11 @@ public sealed class FailureTests
         Assert.Contains("a.wal is damaged at offset 42", failure.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void FullDisk_SaysHowToGoOn() => Assert.Equal(
+        new Failure(ExitCode.Failed, "There is no space. Free some space on that volume, and start the server again."),
+        Failure.Of(new Storage.Files.DiskFullException("There is no space."), isStarting: true));
+
     [Theory]
     [InlineData(ErrorCode.DataFolderInUse, 3)]
     [InlineData(ErrorCode.IdentityMismatch, 2)]

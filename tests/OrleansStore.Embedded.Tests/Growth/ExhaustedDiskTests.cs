@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Embedded.Tests.Growth;
 
@@ -37,6 +38,25 @@ public sealed class ExhaustedDiskTests
         full.ForEach(number => store.Cluster.Kill(number));
         store.AssertAll("old");
         store.WriteAll("new");
+    }
+
+    // Peers detect an older copy of a folder by its starts, so a silo must not run before it has stored this one.
+    [Fact]
+    public void Start_FailsWithoutSpaceAndBallast_AndLosesNothing()
+    {
+        using var store = new SplittingStore(datacenters: 1);
+        store.Cluster.Stop(1);
+        Exhaust(store, 1);
+
+        store.Cluster.Start(1);
+
+        store.Cluster.World.RunUntil(() => store.Cluster.MachineOf(1).Failure is not null, TimeSpan.FromMinutes(1));
+        Assert.IsType<DiskFullException>(store.Cluster.MachineOf(1).Failure);
+        store.Cluster.Kill(1);
+        store.Cluster.DiskOf(1).ForeignBytes = 0;
+        store.Cluster.Start(1);
+        store.Cluster.AwaitReady();
+        store.AssertAll("old");
     }
 
     [Theory]

@@ -15,6 +15,7 @@ using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Space;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Verification;
@@ -122,6 +123,9 @@ internal sealed class SimDatacenter
 
     /// <summary>Whether other programs have filled its disk.</summary>
     public bool IsCrowded => Disk.ForeignBytes > 0;
+
+    /// <summary>Whether its start has failed because other programs hold all free space and the ballast is used up. The operator must then free some.</summary>
+    public bool LacksSpaceToStart => IsCrowded && !IsBroken && Disk.AllocatedBytes == 0 && Machine is { Datacenter: null, Failure: DiskFullException };
 
     /// <summary>Whether the process or its buckets may stop.</summary>
     public bool IsFailureExpected => MayBeDamaged || IsBroken;

@@ -86,6 +86,13 @@ internal sealed class SimNemesis(SimCluster cluster)
     /// <summary>Acts as the service manager: starts a process again that a fault has ended. Any other end is left for the checks to report.</summary>
     public void RestartFailed()
     {
+        foreach (var datacenter in Datacenters.Where(static each => each.LacksSpaceToStart))
+        {
+            Note($"dc{datacenter.Number} gets space to start");
+            datacenter.Enlarge();
+            Restart(datacenter, CrashLoss.Random, World.Milliseconds(500));
+        }
+
         foreach (var datacenter in Datacenters.Where(static each => each is { Machine.Failure: not null, IsFailureExpected: true }))
         {
             var failure = datacenter.Machine.Failure;
