@@ -4,6 +4,7 @@ using System.Text;
 using OrleansStore.Consensus.Registers;
 using OrleansStore.Diagnostics;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Keyspaces;
 
 namespace OrleansStore.Datacenters.Identity;
 
@@ -15,7 +16,7 @@ namespace OrleansStore.Datacenters.Identity;
 /// <code>
 /// offset size
 ///      0    4  "OSFM"
-///      4    2  format version, 1 to 4
+///      4    2  format version, 1 to 5
 ///      6    1  phase
 ///      7    1  flags: bit 0: store.json and the log were set up; in version 1 it is 0 while bit 15 at offset 42 says so
 ///                     bit 1: the datacenter was removed from the store; releases that do not know this bit refuse the record
@@ -38,8 +39,9 @@ namespace OrleansStore.Datacenters.Identity;
 /// </code>
 /// Version 1 is written until the floor rises: from then on, a release that does not know floors must refuse the data. Later versions keep the first 80 bytes,
 /// so that a release that is too old can name the one that is needed. Version 3 equals version 2, and is written while the topology has an access mode. Release
-/// 0.2 then asks for a newer release. Otherwise it would take the topology for damage. Version 4 does the same for release 0.3. Releases 0.4 and 0.5 on
-/// Orleans lose the reason for which a record cannot be decoded, so they name the needed release only as long as the version stays at 4.
+/// 0.2 then asks for a newer release. Otherwise it would take the topology for damage. Version 4 does the same for release 0.3, and version 5 for releases
+/// 0.6 and 0.7 while a keyspace grows or spreads. Releases 0.4 and 0.5 on Orleans lose the reason for which a record cannot be decoded, so they name the needed
+/// release only as long as the version stays at 4.
 /// </remarks>
 internal sealed record FormationRecord
 {
@@ -51,7 +53,8 @@ internal sealed record FormationRecord
     private const ushort FirstVersion = 1;
     private const ushort LevelsVersion = 2;
     private const ushort AccessVersion = 3;
-    private const ushort FormatVersion = 4;
+    private const ushort SilosVersion = 4;
+    private const ushort FormatVersion = 5;
     private const int FirstHeaderBytes = 48;
     private const int HeaderBytes = FirstHeaderBytes + 4 + ProgramRelease.MaxNameBytes;
     private const int PairBytes = 10;
@@ -123,7 +126,8 @@ internal sealed record FormationRecord
     {
         var topology = Topology.Encode();
         var version = MinimumLevels == MinimumFeatureLevels.Initial ? FirstVersion
-            : Topology.HasSilos || !Topology.KeyspaceSet.Splits.IsEmpty ? FormatVersion
+            : SplitPlanCodec.HasFlags(Topology.KeyspaceSet) ? FormatVersion
+            : Topology.HasSilos || !Topology.KeyspaceSet.Splits.IsEmpty ? SilosVersion
             : Topology.AccessMode == AccessMode.Off ? LevelsVersion
             : AccessVersion;
         Invariant.Check(version != FirstVersion || Register is null, "a release that does not know the register could open the data");

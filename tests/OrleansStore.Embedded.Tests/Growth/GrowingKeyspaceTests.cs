@@ -168,6 +168,16 @@ public sealed class GrowingKeyspaceTests
         Assert.Equal(("value", 1), (Read(store, 1, "default", "key"), store[1].BucketCount));
     }
 
+    // Release 0.7 reads versions up to 4, and takes a section of the topology that it does not know for damage. For version 5 it names the needed release.
+    [Fact]
+    public void BootstrapRecord_HasAVersionThatRelease07Refuses_IfAKeyspaceGrows()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 1, AutomaticBuckets = true });
+        Write(store, 1, "default", "key", "value");
+
+        Assert.Equal(5, store.DiskOf(1).Content("data/dc1/formation.bin")[4]);
+    }
+
     internal static void Split(VirtualCluster store, string name, int buckets)
     {
         store.Run(1, () => store[1].Splits.SplitAsync(name, buckets, isDryRun: false, CancellationToken.None));

@@ -151,7 +151,7 @@ public sealed class FloorTests
         bytes[4] = 9;
         BitConverter.TryWriteBytes(bytes.AsSpan(bytes.Length - 4), Storage.Checksums.Crc32C.Compute(bytes.AsSpan(0, bytes.Length - 4)));
         var failure = Assert.Throws<StoreException>(() => FormationRecord.Decode(Record, bytes));
-        Assert.Equal($"{Record} has format version 9; this release reads up to 4. Start release {ProgramRelease.Current.Name} or a later one.",
+        Assert.Equal($"{Record} has format version 9; this release reads up to 5. Start release {ProgramRelease.Current.Name} or a later one.",
             failure.Message);
     }
 
