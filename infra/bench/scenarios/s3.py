@@ -3,7 +3,7 @@
   infra/bench/run.py s3 [--rounds R] [--systems A,B] [--bin DIR] [--first-port P] [--measure PROGRAM]
 
 The systems take turns on loopback. A turn sends and fetches 256 MiB of random bytes with curl, and then puts and gets
-objects of 4 KiB with wrk on 16 connections for 5 s. The first round warms up, and the figures are the medians and ranges of the others.
+objects of 4 KiB with wrk on 16 connections for 2 s. The first round warms up, and the figures are the medians and ranges of the others.
 All URLs are signed in advance.
 
 Needs curl, wrk, boto3, weed and minio. --bin names a folder with published copies of the server and the command line in silo/ and cli/; by default they are
@@ -17,7 +17,7 @@ import boto3, botocore.config
 from servers import Servers, Store, publish, run
 
 KEY, SECRET = "benchmark", "benchmark-secret-of-loopback"
-LARGE_MIB, SMALL_KEYS = 256, 20_000
+LARGE_MIB, SMALL_KEYS = 256, 8_000
 SCRIPT = """
 local urls, sent, method, body = {}, 0
 function init(args)
@@ -68,7 +68,7 @@ def measure(endpoint, bucket):
 
     def load(verb, keys):
         pathlib.Path("urls").write_text("".join(url(verb, key).removeprefix(endpoint) + "\n" for key in keys))
-        report = run("wrk", "-t1", "-c16", "-d5s", "--timeout", "5s", "-s", "load.lua", endpoint, "--", verb.upper())
+        report = run("wrk", "-t1", "-c16", "-d2s", "--timeout", "5s", "-s", "load.lua", endpoint, "--", verb.upper())
         if re.search("Non-2xx|Socket errors", report):
             raise RuntimeError(f"{endpoint} had errors:\n{report}")
         return float(re.search(r"Requests/sec: *(\S+)", report)[1])
