@@ -24,10 +24,13 @@ internal static class TopologyReport
 
         // A removal needs all buckets in place. That they have not confirmed its topology yet is no move.
         var summary = isRemoved
-            ? [$"{changed} is removed, and all {topology.Buckets} buckets are where they should be", "stop its servers, and take them out of your endpoints"]
+            ? [$"{changed} is removed, and {DescribeSettled(topology.Buckets)}", "stop its servers, and take them out of your endpoints"]
             : Summary(topology, isDryRun, changed);
         return session.WriteResult(result, AdministrationJson.Default.TopologyOutput, [.. summary, "", .. Table(topology).Lines()]);
     }
+
+    private static string DescribeSettled(int buckets) =>
+        buckets == 1 ? "the only bucket is where it should be" : $"all {buckets} buckets are where they should be";
 
     private static IEnumerable<string> Summary(StoreTopology topology, bool isDryRun, string? added)
     {
@@ -40,7 +43,7 @@ internal static class TopologyReport
 
         var estimate = topology.RemainingSeconds is { } seconds ? $", about {seconds} s left" : string.Empty;
         yield return topology.Done
-            ? $"all {topology.Buckets} buckets are where they should be"
+            ? DescribeSettled(topology.Buckets)
             : $"{topology.SettledBuckets} of {topology.Buckets} buckets are where they should be; the others are moving{estimate}";
         if (topology.Join is { } join)
         {
