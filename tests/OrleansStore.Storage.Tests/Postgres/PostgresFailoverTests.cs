@@ -70,6 +70,9 @@ public sealed class PostgresFailoverTests(PostgresFixture fixture)
         foreach (var tls in (SslMode[])[SslMode.Prefer, SslMode.Disable])
         {
             var database = new NpgsqlConnectionStringBuilder(await Server.CreateStoreAsync()) { SslMode = tls };
+
+            // The test server's connection string has a long timeout, which would prolong the failover.
+            database.Remove("Timeout");
             await using var first = new CuttingProxy(database.Port);
             database.Host = $"127.0.0.1:{first.Port},127.0.0.1:{database.Port}";
             await using var process = await PostgresProcess.StartAsync(database.ConnectionString, NoRetries);
