@@ -16,6 +16,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Simulation")]
     public Task Store_KeepsItsPromises_WhenEverythingFails() => RunSeedsAsync(SeedRange.Read(2, 1));
 
+    // This seed fails a table read while a list of file contents takes its views. The views that it had taken before kept their pins.
+    [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
+    public Task List_ReleasesItsPins_IfAViewFails() => RunSeedsAsync(SeedRange.Of([9_402_240]));
+
     // No variable changes these seeds, so the check cannot be skipped.
     [Fact, Trait("Category", "Slow"), Trait("Category", "Seeds")]
     public async Task Seeds_ReachEveryRequiredState()

@@ -124,12 +124,26 @@ internal sealed class SiloScanner(
     {
         var (range, views, now) = (RangeOf(scan.Page), new ReplicaView?[scan.Buckets.Length], _clock.Now);
         List<(int Index, TaskCompletionSource<ReplicaView?> View)> busy = [];
-        foreach (var (i, (bucket, splits)) in scan.Buckets.Index())
+        try
         {
-            if (hosts.Find(bucket) is { State: HostState.Active, Viewer: var viewer } && !viewer.TryTake(range, splits, proof.Own[i], now, out views[i]))
+            foreach (var (i, (bucket, splits)) in scan.Buckets.Index())
             {
-                busy.Add((i, viewer.TakeInTurn(range, splits, proof.Own[i])));
+                if (hosts.Find(bucket) is { State: HostState.Active, Viewer: var viewer } && !viewer.TryTake(range, splits, proof.Own[i], now, out views[i]))
+                {
+                    busy.Add((i, viewer.TakeInTurn(range, splits, proof.Own[i])));
+                }
             }
+        }
+        catch
+        {
+            // A replica with prepared transactions reads its tables for a view, which can fail. The pins of the other views must not outlive the scan.
+            foreach (var (i, view) in busy.Where(static each => !each.View.TrySetResult(null)))
+            {
+                views[i] = await view.Task;
+            }
+
+            Array.ForEach(views, static view => view?.Tables?.Dispose());
+            throw;
         }
 
         using var timer = busy.Count == 0
