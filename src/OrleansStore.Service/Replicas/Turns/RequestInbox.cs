@@ -14,7 +14,7 @@ internal sealed class RequestInbox(IRequestHost host, Mailbox mailbox, ActorCour
 
     public IRequestHost Host => host;
 
-    /// <summary>Adds a request, unless the mailbox is full. It has the same limit as the replica's own queue (invariant "everything is bounded").</summary>
+    /// <summary>Adds a request, unless the mailbox is full. Its limit does not grow with the bucket's slots (invariant "everything is bounded").</summary>
     /// <param name="request">The request.</param>
     /// <param name="isInActor">Whether the bucket's actor makes this call, so that the request has passed through it already.</param>
     public bool TryAdd(HostInput.Request request, bool isInActor)
