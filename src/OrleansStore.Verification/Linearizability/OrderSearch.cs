@@ -15,8 +15,11 @@ namespace OrleansStore.Verification.Linearizability;
 /// </remarks>
 internal sealed class OrderSearch
 {
-    // The plain search gets the step limit divided by this number.
-    private const int PlainShare = 10;
+    // The search with short runs and the plain search each get the step limit divided by this number.
+    private const int ExtraShare = 10;
+
+    // A run is a sequence of uncertain steps before one decided step. Their number grows exponentially with their length, and long ones are rarely needed.
+    private const int ShortRun = 2;
 
     private readonly Step[] _byRevision;
     private readonly ComponentModel _model;
@@ -36,6 +39,7 @@ internal sealed class OrderSearch
     private readonly ComponentState _test;
     private int _left;
     private int _maxDetours;
+    private int _maxRun;
     private bool _isDetourLeftOut;
     private long _tried;
 
@@ -67,8 +71,14 @@ internal sealed class OrderSearch
 
     public SearchOutcome Run()
     {
+        (_limit, _maxRun) = (_maxSteps / ExtraShare, ShortRun);
+        if (_uncertain.Length > ShortRun && RunOnce() is { Verdict: LinearizabilityVerdict.Linearizable } found)
+        {
+            return found;
+        }
+
         // A detour places an uncertain step before a decided step that is valid without it. Detours are expensive and rarely needed, so allow few at first.
-        _limit = _maxSteps;
+        (_limit, _maxRun) = (_tried + _maxSteps, int.MaxValue);
         SearchOutcome outcome = null!;
         foreach (var maxDetours in (ReadOnlySpan<int>)[0, 1, 4, int.MaxValue])
         {
@@ -92,7 +102,7 @@ internal sealed class OrderSearch
         }
 
         _isPlain = true;
-        _limit = _tried + Math.Max(1, _maxSteps / PlainShare);
+        _limit = _tried + Math.Max(1, _maxSteps / ExtraShare);
         _visited.Clear();
         var plain = RunOnce();
         return plain.Verdict == LinearizabilityVerdict.Undecided ? outcome with { StepsTried = _tried } : plain;
@@ -106,6 +116,11 @@ internal sealed class OrderSearch
         {
             if (_tried > _limit)
             {
+                for (; frame.Parent is not null; frame = frame.Parent)
+                {
+                    TakeBack(frame.Step!);
+                }
+
                 return new SearchOutcome(LinearizabilityVerdict.Undecided, [], [], _tried);
             }
 
@@ -151,7 +166,7 @@ internal sealed class OrderSearch
             }
         }
 
-        return _isPlain ? TryPlaceUncertain(frame) : TryPlaceHelper(frame);
+        return _isPlain ? TryPlaceUncertain(frame) : frame.Run < _maxRun ? TryPlaceHelper(frame) : null;
     }
 
     /// <summary>In a plain search, tries each uncertain step that could have happened by now.</summary>

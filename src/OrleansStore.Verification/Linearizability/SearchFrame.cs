@@ -21,6 +21,9 @@ internal sealed class SearchFrame(SearchFrame? parent, Step? step, ComponentStat
 
     public int Detours => detours;
 
+    /// <summary>The number of uncertain steps at the end of the order.</summary>
+    public int Run { get; } = step is { Kind: StepKind.Uncertain } ? parent!.Run + 1 : 0;
+
     /// <summary>For an uncertain step, the lowest revision that it can have.</summary>
     public ulong LeastRevision { get; init; }
 

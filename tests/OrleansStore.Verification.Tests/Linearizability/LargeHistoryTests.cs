@@ -49,6 +49,20 @@ public sealed class LargeHistoryTests
         Assert.Equal(1, report.Components);
     }
 
+    // A search that tried long runs of such writes first needed over a million steps for each of these.
+    [Theory]
+    [InlineData(4)]
+    [InlineData(6)]
+    [InlineData(12)]
+    public void Check_NeedsFewSteps_WhenManyWritesHaveAnUnknownOutcome(ulong seed)
+    {
+        var history = new RandomHistory(seed) { Operations = 1_000, Clients = 5, Keys = ["a", "b", "c", "d"], WidePercent = 20, TellsRevisions = true }.Draw();
+
+        var report = LinearizabilityChecker.Check(history, new LinearizabilityOptions { MaxStepsPerComponent = 50_000 });
+
+        Assert.Equal(LinearizabilityVerdict.Linearizable, report.Verdict);
+    }
+
     [Fact]
     public void Check_DividesByKey_WhenNoTransactionConnectsThem() =>
         Assert.Equal(50, CheckInTime(Large([.. Enumerable.Range(0, 50).Select(number => $"k{number}")]).Draw()).Components);
