@@ -20,6 +20,14 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     public Task List_ReleasesItsPins_IfAViewFails() => RunSeedsAsync(SeedRange.Of([9_402_240]));
 
+    // A witness is short of memory while one voter lags behind large values. Then the other voter is destroyed.
+    [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
+    public Task Witness_KeepsTheLastCopy_WhenMemoryIsShort() => RunSeedsAsync(SeedRange.Of([9_402_455]));
+
+    // Two datacenters are out of service for most of the run, which leaves 41 writes of unknown outcome on four keys.
+    [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
+    public Task History_IsDecided_AfterALongOutage() => RunSeedsAsync(SeedRange.Of([9_403_936]));
+
     // No variable changes these seeds, so the check cannot be skipped.
     [Fact, Trait("Category", "Slow"), Trait("Category", "Seeds")]
     public async Task Seeds_ReachEveryRequiredState()

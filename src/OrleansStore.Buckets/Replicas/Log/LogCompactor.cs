@@ -19,14 +19,16 @@ internal sealed class LogCompactor(
     private const int LaggingLogIntervals = 4;
     private const int LaggingLogStates = 2;
 
-    // The log that a witness retains for an absent voter: normally, and when memory or disk space is short. Only the other voters hold older entries.
-    private const long MaxWitnessLogBytes = 16 * 1024 * 1024;
-    private const long MinWitnessLogBytes = 1024 * 1024;
+    // The entries of a log-only replica leave memory in stretches of this size, which storage can drop one by one.
+    private const long StretchBytes = 64 * 1024;
 
     private long _bytesSinceTrim;
 
-    // A witness keeps in memory all that the other voters may need.
+    // The entries of a witness leave memory only with a snapshot.
     private bool UsesStoredLog => retained.IsEnabled && !applied.IsWitness;
+
+    // Storage alone then holds what the other voters may need, so a shortage of memory costs no copy of a write.
+    private bool StoresWitnessLog => retained.IsEnabled && applied.State.IsHollow;
 
     public void CountApplied(long bytes) => _bytesSinceTrim += bytes;
 
@@ -72,9 +74,22 @@ internal sealed class LogCompactor(
             return;
         }
 
-        var last = applied.VacatedAt >= covered.Index ? covered.Index
-            : applied.IsWitness || applied.State.IsHollow ? FindWitnessCompactionPoint(covered.Index)
-            : FindCompactionPoint(covered.Index);
+        if (applied.VacatedAt >= covered.Index)
+        {
+            Drop(covered.Index, covered);
+        }
+        else if (StoresWitnessLog)
+        {
+            StoreWitnessLog(covered);
+        }
+        else
+        {
+            Drop(applied.IsWitness || applied.State.IsHollow ? FindWitnessCompactionPoint(covered.Index) : FindCompactionPoint(covered.Index), covered);
+        }
+    }
+
+    private void Drop(LogIndex last, EntryId covered)
+    {
         if (last >= core.FirstIndex)
         {
             core.Compact(last);
@@ -82,6 +97,25 @@ internal sealed class LogCompactor(
 
         // The in-memory log may already start after the snapshot. The stored log must not.
         writes.Compact(last < covered.Index ? new EntryId(core.TermAt(last) ?? Term.None, last) : covered);
+    }
+
+    /// <summary>Leaves the entries under a snapshot to <see cref="RetainedLog"/>, which drops those that all other voters hold.</summary>
+    private void StoreWitnessLog(EntryId covered)
+    {
+        var last = covered.Index < core.DurableIndex ? covered.Index : core.DurableIndex;
+        while (core.FirstIndex <= last)
+        {
+            var entries = core.Entries(core.FirstIndex, last).Span;
+            var (count, bytes) = (1, (long)entries[0].SizeBytes);
+            while (count < entries.Length && bytes < StretchBytes && entries[count - 1].Index != applied.State.Stateless.Held)
+            {
+                bytes += entries[count++].SizeBytes;
+            }
+
+            retained.Evict(entries[..count]);
+        }
+
+        retained.OnSnapshot(covered.Index);
     }
 
     // A follower does not know the progress of the others. While all members are reachable, the leader keeps them up to date, and the recent entries are enough
@@ -114,10 +148,10 @@ internal sealed class LogCompactor(
         return new LogIndex(core.FirstIndex.Value + (ulong)dropped - 1);
     }
 
-    /// <summary>Returns the last entry that a witness may drop after a snapshot.</summary>
+    /// <summary>Returns the last entry that a witness may drop after a snapshot, if it keeps its log in memory.</summary>
     private LogIndex FindWitnessCompactionPoint(LogIndex covered)
     {
-        var capacity = conditions.IsMemoryShort || conditions.IsSpaceShort ? MinWitnessLogBytes : MaxWitnessLogBytes;
+        var capacity = conditions.IsMemoryShort || conditions.IsSpaceShort ? RetainedLog.MinWitnessBytes : RetainedLog.MaxWitnessBytes;
         var entries = core.Entries(core.FirstIndex, covered).Span;
         var dropped = entries.Length;
         while (dropped > 0 && entries[dropped - 1].Index > applied.State.Stateless.Held && (capacity -= entries[dropped - 1].SizeBytes) >= 0)

@@ -16,6 +16,12 @@ namespace OrleansStore.Buckets.Replicas.Log;
 internal sealed class RetainedLog(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, WriteQueue writes, BucketReplicaOptions options, LogIndex snapshot)
 {
+    /// <summary>The log that a witness retains for a voter that lags or is absent. Only the other voters hold older entries.</summary>
+    public const long MaxWitnessBytes = 16 * 1024 * 1024;
+
+    /// <summary>The same limit when space is short.</summary>
+    public const long MinWitnessBytes = 1024 * 1024;
+
     // A small bucket retains this many snapshot intervals. A large one retains its own size, because a snapshot is cheaper for a larger lag.
     private const int MinIntervals = 4;
 
@@ -89,7 +95,7 @@ internal sealed class RetainedLog(
         }
 
         var needed = mayRelease && IsEnabled ? _members.FindNeeded(start.Index) : LogIndex.None;
-        while (_covered.TryPeek(out var oldest) && (oldest.Last.Index <= start.Index || (IsEnabled && _coveredBytes > LimitFor(oldest.Last.Index > needed))))
+        while (_covered.TryPeek(out var oldest) && (oldest.Last.Index <= start.Index || (IsEnabled && _coveredBytes > LimitFor(oldest, needed))))
         {
             _coveredBytes -= _covered.Dequeue().Bytes;
             start = oldest.Last.Index > start.Index ? oldest.Last : start;
@@ -99,9 +105,17 @@ internal sealed class RetainedLog(
         core.StoredPrev = IsEnabled ? start : null;
     }
 
-    private long LimitFor(bool isNeeded)
+    private long LimitFor(Stretch oldest, LogIndex needed)
     {
-        var worthwhile = isNeeded ? Math.Max(MinIntervals * options.MinSnapshotLogBytes, applied.State.RecordBytes) : 0;
+        if (applied.State.IsHollow)
+        {
+            // Unless another replica leads, these entries may be the last copy of committed writes, and the log does not grow.
+            return oldest.Last.Index <= applied.State.Stateless.Held ? 0
+                : core.Leader == ReplicaId.None || core.Leader == core.Id ? long.MaxValue
+                : conditions.IsSpaceShort ? MinWitnessBytes : MaxWitnessBytes;
+        }
+
+        var worthwhile = oldest.Last.Index > needed ? Math.Max(MinIntervals * options.MinSnapshotLogBytes, applied.State.RecordBytes) : 0;
         return conditions.IsSpaceShort ? 0 : Math.Max(options.TrailingLogBytes, Math.Min(worthwhile, AllowedBytes));
     }
 

@@ -80,7 +80,7 @@ internal sealed class LogWriter(
     public void ServeLaggingMembers(BucketReplica replica)
     {
         var retained = replica.RetainedLog;
-        retained.IsEnabled |= replica.State.HasTables;
+        retained.IsEnabled |= replica.State.HasTables || replica.IsWitness;
         if (retained.Bytes != _retainedBytes)
         {
             retained.AllowedBytes = budget.Update(_retainedBytes, retained.Bytes);
