@@ -61,7 +61,7 @@ public sealed class WitnessLogTests
     {
         Witness.IsSpaceShort = isSpaceShort;
         Write(100);
-        Assert.InRange(StoredBytes, limit - ValueBytes, limit);
+        Assert.InRange(StoredBytes, limit - ValueBytes, limit + ValueBytes);
 
         _group[2].IsCut = false;
         _group.Tick(50);

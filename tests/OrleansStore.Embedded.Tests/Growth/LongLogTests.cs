@@ -6,7 +6,7 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Growth;
 
-/// <summary>The test runs alone, because it measures the heap.</summary>
+/// <summary>The tests run alone, because they measure the heap.</summary>
 [Collection(nameof(LongLogTests)), CollectionDefinition(nameof(LongLogTests), DisableParallelization = true), Trait("Category", "Simulation")]
 public sealed class LongLogTests
 {
@@ -42,5 +42,36 @@ public sealed class LongLogTests
         Assert.InRange(peak, 1, before + (24 << 20));
         store.Stop(2);
         Write(store, 1, Name, "alone", "1");
+    }
+
+    [Fact]
+    public void Witness_LeavesItsLogInStorage_WhenItStarts()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 1, Buckets = new() { Tables = new() { ChangeBytes = 32 << 20 } } });
+        Put(store, 1, new KeyspaceWish(Name) { Buckets = 1, Primary = "dc1", Policy = new() { Synchronous = ["dc1", "dc2"], Witness = "dc3" } });
+        AwaitMoves(store, 1);
+        store.Kill(2, CrashLoss.All);
+        for (var i = 0; i < 30; i++)
+        {
+            Write(store, 1, Name, $"key{i}", new string('x', 500_000) + i);
+        }
+
+        store.Kill(1, CrashLoss.All);
+        store.Kill(3, CrashLoss.All);
+        var (peak, operations) = (0L, 0);
+        store.Start(3);
+        store.DiskOf(3).Latency = _ =>
+        {
+            peak = operations++ % 4 == 0 ? Math.Max(peak, GC.GetTotalMemory(forceFullCollection: true)) : peak;
+            return default;
+        };
+        store.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(WriteStatus.Unavailable, Commit(store, 3, Name, Transaction.Of(PutOf("a", "1"))).Status);
+        Assert.InRange(peak, 1, GC.GetTotalMemory(forceFullCollection: true) + (8 << 20));
+        store.DiskOf(3).Latency = static _ => default;
+
+        store.Start(2);
+        store.World.RunUntil(() => store.Find(2) is { Store.NotReadyReason: null }, TimeSpan.FromMinutes(1));
+        Assert.All(Enumerable.Range(0, 30), i => Assert.EndsWith($"x{i}", Read(store, 2, Name, $"key{i}"), StringComparison.Ordinal));
     }
 }

@@ -109,10 +109,11 @@ internal sealed class RetainedLog(
     {
         if (applied.State.IsHollow)
         {
-            // Unless another replica leads, these entries may be the last copy of committed writes, and the log does not grow.
+            // Unless another replica leads, these entries may be the last copy of committed writes, and the log does not grow. After a restart, the oldest
+            // stretch is the whole stored log, so it goes only when the later ones reach the limit.
             return oldest.Last.Index <= applied.State.Stateless.Held ? 0
                 : core.Leader == ReplicaId.None || core.Leader == core.Id ? long.MaxValue
-                : conditions.IsSpaceShort ? MinWitnessBytes : MaxWitnessBytes;
+                : conditions.IsSpaceShort ? MinWitnessBytes : MaxWitnessBytes + oldest.Bytes;
         }
 
         var worthwhile = oldest.Last.Index > needed ? Math.Max(MinIntervals * options.MinSnapshotLogBytes, applied.State.RecordBytes) : 0;

@@ -32,9 +32,8 @@ internal sealed class LogReplayer(SiloStorage storage, SnapshotLoader snapshots,
 
     private async Task<StoredReplica> ReplayUnreadAsync(StoredReplica stored)
     {
-        // A log-only replica keeps its entries, which other members may need from its memory.
-        var (log, isHollow) = (stored.Opened.State, stored.State.IsHollow);
-        var first = isHollow ? LogState.FirstNeededWith(log.Snapshot) : stored.Applied;
+        // A log-only replica applies nothing here, and keeps the entries from its snapshot on. Other members get the older ones from storage.
+        var (log, first, isHollow) = (stored.Opened.State, stored.Applied, stored.State.IsHollow);
         List<Entry> kept = [];
         for (var next = first > log.CompactedTo.Index ? first : log.CompactedTo.Index.Next; next <= log.LastIndex; next = kept[^1].Index.Next)
         {
