@@ -11,12 +11,12 @@ set -euo pipefail
 boot() { # release, root
   copy=$(mktemp -d)
   trap 'rm -rf "$copy"' EXIT
-  cp -a "$2" "$copy/root"
-  cp "$1"/orleansstore_*_"$(dpkg --print-architecture)".deb "$copy/root/orleansstore.deb"
-  cp "$0" "$copy/root/check.sh"
-  timeout 900 systemd-nspawn --quiet --directory "$copy/root" --private-network --register no --keep-unit --console read-only --boot \
+  cp -a "$2" "$copy/debian"
+  cp "$1"/orleansstore_*_"$(dpkg --print-architecture)".deb "$copy/debian/orleansstore.deb"
+  cp "$0" "$copy/debian/check.sh"
+  timeout 900 systemd-nspawn --quiet --directory "$copy/debian" --private-network --register no --keep-unit --console read-only --boot \
     systemd.run='"/check.sh --inside"' systemd.run_success_action=exit systemd.run_failure_action=exit systemd.show_status=no
-  [ -e "$copy/root/passed" ]
+  [ -e "$copy/debian/passed" ]
   echo 'The package works.'
 }
 

@@ -30,7 +30,7 @@ internal static class TopologyReport
     }
 
     private static string DescribeSettled(int buckets) =>
-        buckets == 1 ? "the only bucket is where it should be" : $"all {buckets} buckets are where they should be";
+        buckets == 1 ? "the only bucket is in place" : $"all {buckets} buckets are where they should be";
 
     private static IEnumerable<string> Summary(StoreTopology topology, bool isDryRun, string? added)
     {

@@ -5,7 +5,7 @@ using static OrleansStore.Buckets.Tests.Replicas.ReplicaGroup;
 
 namespace OrleansStore.Buckets.Tests.Replicas;
 
-/// <summary>What a witness stores for a voter that lags. Replica 1 leads, replica 2 lags, and replica 3 is the witness.</summary>
+/// <summary>Tests the log that a witness stores for a lagging voter. Replica 1 leads, replica 2 lags, and replica 3 is the witness.</summary>
 [Trait("Category", "Unit")]
 public sealed class WitnessLogTests
 {
@@ -71,6 +71,14 @@ public sealed class WitnessLogTests
         _group.Tick(5);
 
         Assert.InRange(StoredBytes, 0, ValueBytes - 1);
+    }
+
+    [Fact]
+    public void OldestEntries_AreDropped_OnlyWhenTheLaterOnesReachTheLimit()
+    {
+        Write(100);
+
+        Assert.InRange(StoredBytes, RetainedLog.MaxWitnessBytes, RetainedLog.MaxWitnessBytes + ValueBytes);
     }
 
     private void Write(int count)
