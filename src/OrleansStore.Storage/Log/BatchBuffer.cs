@@ -6,8 +6,8 @@ using OrleansStore.Storage.Encryption;
 namespace OrleansStore.Storage.Log;
 
 /// <summary>
-/// Collects the encoded records of one batch. The buffer is reused for the life of the log, so appends do not allocate once it has grown. After a large batch,
-/// its array is returned to a pool.
+/// Collects the encoded records of one batch. The buffer is reused for the life of the log, so appends do not allocate once it has grown. The array of a large
+/// batch is reused only until the garbage collector frees it.
 /// </summary>
 /// <remarks>
 /// Not safe for concurrent use. Callers fill the buffer under the lock of the <see cref="AppendQueue"/>, and the loop owns it while it is written.
@@ -21,6 +21,9 @@ internal sealed class BatchBuffer(bool isEncrypted)
     private const int MaxKeptBytes = 1 << 20;
 
     private readonly List<QueuedCompletion> _completions = [];
+
+    // The shared pool would keep large arrays of each size for minutes. They can take an eighth of a small heap, and no share of the memory counts them.
+    private readonly WeakReference<byte[]?> _large = new(null);
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(InitialBytes);
     private int _length = BatchHeader.SizeBytes;
 
@@ -72,7 +75,7 @@ internal sealed class BatchBuffer(bool isEncrypted)
         _completions.Clear();
         if (_bytes.Length > MaxKeptBytes)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            _large.SetTarget(_bytes);
             _bytes = ArrayPool<byte>.Shared.Rent(InitialBytes);
         }
     }
@@ -183,9 +186,16 @@ internal sealed class BatchBuffer(bool isEncrypted)
             return;
         }
 
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(_bytes.Length * 2, _length + size));
+        var wanted = Math.Max(_bytes.Length * 2, _length + size);
+        var larger = wanted <= MaxKeptBytes ? ArrayPool<byte>.Shared.Rent(wanted)
+            : _large.TryGetTarget(out var large) && large.Length >= wanted ? large
+            : GC.AllocateUninitializedArray<byte>(wanted);
         _bytes.AsSpan(0, _length).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_bytes);
+        if (_bytes.Length <= MaxKeptBytes)
+        {
+            ArrayPool<byte>.Shared.Return(_bytes);
+        }
+
         _bytes = larger;
     }
 }

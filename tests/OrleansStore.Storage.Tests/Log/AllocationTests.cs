@@ -1,4 +1,7 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using OrleansStore.Consensus;
+using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Log;
@@ -38,5 +41,26 @@ public sealed class AllocationTests
 
         Assert.Equal(4 * Appends, host.Recorder.Completions.Count);
         Assert.Equal(0, allocated);
+    }
+
+    [Fact]
+    public void ArrayOfALargeBatch_IsFreedByTheNextCollection()
+    {
+        var buffer = new BatchBuffer(isEncrypted: false);
+        var array = FillAndClear(buffer);
+
+        GC.Collect();
+
+        Assert.False(array.IsAlive);
+        GC.KeepAlive(buffer);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference FillAndClear(BatchBuffer buffer)
+    {
+        buffer.AddEntries(RecordKind.Entries, new BucketId(1), [new Entry(new Term(1), new LogIndex(1), EntryType.Normal, new byte[2 << 20])]);
+        Assert.True(MemoryMarshal.TryGetArray<byte>(buffer.Payload, out var bytes));
+        buffer.Clear();
+        return new WeakReference(bytes.Array);
     }
 }
