@@ -24,6 +24,9 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
     private bool _isUnderWay;
     private long _ended;
 
+    // A collection whose result awaits the next recount. Until then, it must not make the store refuse writes.
+    private GCMemoryInfo? _postponed;
+
     private MonotonicTime Now => new(time.GetElapsedTime(0).Ticks);
 
     /// <summary>Measures the heap. Safe for concurrent use.</summary>
@@ -31,14 +34,25 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
     {
         lock (_gate)
         {
-            var (now, collection, heapBytes) = (Now, TakeEndedCollection(), GC.GetTotalMemory(forceFullCollection: false));
-            if (collection is not null && _recount.IsDue(now, _state, new MemoryUsage(heapBytes, _plan.LimitBytes)))
+            var (now, collection, heapBytes) = (Now, TakeEndedCollection() ?? _postponed, GC.GetTotalMemory(forceFullCollection: false));
+            var recounts = collection is { Concurrent: true } && HeapRecount.IsNeeded(_state, new MemoryUsage(heapBytes, _plan.LimitBytes));
+            var decommits = collection is { } last
+                && HeapRecount.NeedsDecommit(new MemoryUsage(last.TotalCommittedBytes, last.TotalAvailableMemoryBytes), last.HeapSizeBytes);
+            var isResting = _recount.IsResting(now);
+            _postponed = recounts && isResting ? collection : null;
+            if (_postponed is not null)
             {
-                GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: true, compacting: false);
-                (heapBytes, collection) = (GC.GetTotalMemory(forceFullCollection: false), TakeEndedCollection() ?? collection);
+                collection = null;
+            }
+            else if ((recounts || decommits) && !isResting)
+            {
+                GC.Collect(GC.MaxGeneration, decommits ? GCCollectionMode.Aggressive : GCCollectionMode.Forced, blocking: true, compacting: decommits);
+                collection = TakeEndedCollection() ?? collection;
                 _recount.OnCollected(now, Now);
             }
 
+            // Other threads have allocated since a blocking collection, so only its own figures are exact.
+            heapBytes = collection is { Concurrent: false } exact ? Math.Min(heapBytes, exact.HeapSizeBytes - exact.FragmentedBytes) : heapBytes;
             var reading = _gauge.Look(now, heapBytes, _plan.LimitBytes, isCollected: collection is not null);
             _state = reading.State;
             if (collection is { } ended

@@ -14,14 +14,23 @@ public sealed class HeapRecountTests
     [InlineData(MemoryState.Full, 193, 256, false)]
     [InlineData(MemoryState.Ample, 1930, 2560, false)]
     public void SmallHeap_IsRecounted_BeforeItCountsAsFull(MemoryState state, long heap, long limit, bool isDue) =>
-        Assert.Equal(isDue, _recount.IsDue(new(0), state, new(heap << 20, limit << 20)));
+        Assert.Equal(isDue, HeapRecount.IsNeeded(state, new(heap << 20, limit << 20)));
+
+    [Theory]
+    [InlineData(249, 195, 256, true)]
+    [InlineData(249, 230, 256, false)]
+    [InlineData(200, 100, 256, false)]
+    [InlineData(249, 195, 8192, false)]
+    [InlineData(2490, 1950, 2560, false)]
+    public void UnusedMemory_IsDecommitted_IfItTakesASmallHeapToItsHardLimit(long committed, long heap, long limit, bool isNeeded) =>
+        Assert.Equal(isNeeded, HeapRecount.NeedsDecommit(new(committed << 20, limit << 20), heap << 20));
 
     [Fact]
     public void NextRecount_WaitsFourTimesThePause()
     {
         _recount.OnCollected(new(0), new(100));
 
-        Assert.False(_recount.IsDue(new(499), MemoryState.Ample, new(80, 100)));
-        Assert.True(_recount.IsDue(new(500), MemoryState.Ample, new(80, 100)));
+        Assert.True(_recount.IsResting(new(499)));
+        Assert.False(_recount.IsResting(new(500)));
     }
 }
