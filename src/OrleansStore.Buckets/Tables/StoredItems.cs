@@ -48,7 +48,11 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
         return new TableChange(buffer.WrittenMemory, default, Weight: -1);
     }
 
-    public static byte[] Decode(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => [.. value.Slice(1, value[0]), .. key[1..], .. value[(1 + value[0])..]];
+    public static byte[] Decode(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        LargeArrays.MakeRoom(value.Length);
+        return [.. value.Slice(1, value[0]), .. key[1..], .. value[(1 + value[0])..]];
+    }
 
     /// <summary>Returns an item as the tables have it, without regard to sweeps; null if they have none.</summary>
     public static byte[]? Read(ITableSet source, ReadOnlySpan<byte> key) => source.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode);

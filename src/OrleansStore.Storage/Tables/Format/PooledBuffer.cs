@@ -23,6 +23,7 @@ internal sealed class PooledBuffer : IDisposable
         var (length, needed) = (Length, Length + count);
         if (needed > _array.Length)
         {
+            LargeArrays.MakeRoom(needed <= MaxPooledBytes ? 0 : needed);
             var larger = needed <= MaxPooledBytes ? ArrayPool<byte>.Shared.Rent(needed) : GC.AllocateUninitializedArray<byte>(needed + (needed / 16));
             Bytes.CopyTo(larger);
             Dispose();
