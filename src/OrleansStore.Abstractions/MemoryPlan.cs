@@ -29,6 +29,12 @@ internal readonly record struct MemoryPlan(long LimitBytes)
 
     public long ResponseBytes => LimitBytes / 6;
 
+    /// <summary>The records that buckets have copied from tables, and that their callers have not received yet.</summary>
+    public long ReplyBytes => LimitBytes / 16;
+
+    /// <summary>The records that transactions over several buckets have read, and keep until they end.</summary>
+    public long TransactionBytes => LimitBytes / 6;
+
     /// <summary>The blocks of files that are being transferred.</summary>
     public long BlockBytes => LimitBytes / 8;
 

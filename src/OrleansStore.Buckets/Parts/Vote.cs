@@ -27,4 +27,11 @@ public sealed class Vote(VoteStatus status, WriteResult result, WallTime time = 
 
     /// <inheritdoc/>
     public override string ToString() => $"{status} ({result.Status})";
+
+    /// <summary>Returns the vote without the records that its steps have read. These steps count as truncated.</summary>
+    internal Vote WithoutRecords() => result.Steps.IsEmpty ? this : new Vote(
+        status, result with { Steps = [.. result.Steps.Select(static step => step.Records.IsEmpty ? step : new StepResult { HasMore = true })] }, time)
+    {
+        IsObjection = IsObjection,
+    };
 }

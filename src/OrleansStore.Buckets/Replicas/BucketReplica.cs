@@ -112,7 +112,7 @@ public sealed class BucketReplica : ISnapshotSource
     public bool HasWork => HasUnflushedInput || !Effects.IsEmpty || _parts.Duties.Settings.IsUpgradeDue || _parts.Snapshots.IsOrderDue
         || _parts.DueTime.HasLingered
         || _core.StoredAppends.HasRequests || Repair.WantedIndex is not null || _parts.PeerRepairs.IsActive || SplitGate.IsDraining || Split.IsActive
-        || _parts.Snapshots.WantsTables;
+        || _parts.Snapshots.WantsTables || _parts.ApplyGate.WaitsForReplies;
 
     /// <summary>The replica that shall lead whenever it can; <see cref="ReplicaId.None"/> for no preference.</summary>
     public ReplicaId PreferredLeader { get => _core.PreferredLeader; set => _core.PreferredLeader = value; }

@@ -32,12 +32,13 @@ internal sealed class ReplicaParts
         Prefetcher = new Prefetcher(core, Applied, background);
 
         // The waiting requests and the duties of a leader.
+        var replyMemory = new ReplyMemory(Applied, Conditions);
         Responder = new Responder(effects, core, Applied, options.ThrottleDelay);
         Election = new ElectionWaiters(Clock, Responder);
         Proposals = new ProposalQueue(core, Applied, Clock, Responder);
         ReadQueue = new ReadQueue(core, Clock, Responder);
         Blocked = new BlockedRequests(core, Applied, Clock, Proposals, Responder);
-        Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, Responder);
+        Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, replyMemory, Responder);
         Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, pendingSplit, Conditions, options);
         SplitGate = new SplitGate(core, Applied, Clock, pendingSplit, Proposals, Responder);
         Forwarded = new ForwardedWrites(Clock, Responder, options.MaxClockDifference);
@@ -53,7 +54,7 @@ internal sealed class ReplicaParts
         Snapshots.CountReplayed(start.Entries.Span);
         Split = new ReplicaSplit(core, Applied, Clock, pendingSplit, Snapshots, effects);
         Flushes = new FlushBarrier(core, Applied, Conditions, Snapshots);
-        ApplyGate = new ApplyGate(core, Applied, Split, Prefetcher, Flushes, Replay);
+        ApplyGate = new ApplyGate(core, Applied, Split, Prefetcher, Flushes, Replay, Proposals, Forwarded, replyMemory);
         Tables = new ReplicaTables(Applied, Uncommitted, Conditions, Snapshots, Split, effects);
         Leadership = new Leadership(core, Applied, Clock, Conditions, Writes, options.StallPatience);
         Members = new LogOnlyMembers(core, Applied, Clock, Conditions, Snapshots, effects, options.MinSnapshotLogBytes);
@@ -61,16 +62,16 @@ internal sealed class ReplicaParts
 
         // The handling of requests, sleep, and the output of the core.
         var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership, Flushes);
-        var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, Conditions, options);
+        var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, replyMemory, Conditions, options);
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, Responder);
         var turns = new KeyTurns(Clock, Conditions);
         Votes = new VoteHandler(
-            core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder, Duties.History,
+            core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, replyMemory, Responder, Duties.History,
             new DeadlockRule(Applied, Clock, Conditions, Proposals, Blocked), turns, options.Raft.TickInterval);
         var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder, Duties.History, turns);
         var nearby = new NearbyHandler(core, Conditions, Replay, SplitGate, Forwarded, Reads, Responder);
         Requests = new RequestDispatcher(
-            core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, nearby, Leadership, SplitGate, Responder);
+            core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, nearby, Leadership, SplitGate, replyMemory, Responder);
         Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);
         OwnRepair = new RepairRequester(core, Applied, Clock, Conditions, Snapshots, effects);
         PeerRepairs = new RepairResponder(core, Applied, Clock, Snapshots, Members, Sleep, effects);

@@ -1,3 +1,4 @@
+using OrleansStore.Service.Memory;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Callers;
 using OrleansStore.Service.Replicas.Calls;
@@ -255,6 +256,7 @@ internal sealed class SiloParts
         DueTimes = DueTimes,
         LogReader = new StoredLogReader(Work, failures, options.Raft.MaxAppendBytes),
         Retention = new RetentionBudget(() => Storage.Opened.Statistics.Space),
+        ReplyBudget = new ReplyBudget(() => TableBudget.Plan.ReplyBytes, Clock.Time),
         RaftSender = new RaftSender(Messenger, SnapshotSender, Cluster, Topology, Clock),
         SnapshotSaver = new SnapshotSaver(Storage, Topology, Work, options.MaxConcurrentSnapshots, environment.Logger),
         SnapshotLoader = SnapshotLoader,

@@ -39,6 +39,9 @@ internal sealed class ReplicaConditions
     /// <summary>Takes a write from the small allowance that its keyspace has while the silo throttles writes.</summary>
     public Func<Transaction, bool> TryTakeAllowance { get; set; } = static _ => false;
 
+    /// <summary>The memory that the silo has for replies; null for no limit.</summary>
+    public IReplyBudget? ReplyBudget { get; set; }
+
     /// <summary>Returns whether the locks and leases of the keyspace have used up their share of the silo.</summary>
     public Func<bool> HasTooManyLocks { get; set; } = static () => false;
 

@@ -5,7 +5,8 @@ using OrleansStore.Consensus;
 namespace OrleansStore.Buckets.Replicas.Queues;
 
 /// <summary>Sends the responses to committed writes. If the keyspace's policy requires it, they first wait until all voters have the write.</summary>
-internal sealed class AcknowledgementQueue(RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, Responder responder)
+internal sealed class AcknowledgementQueue(
+    RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, ReplyMemory memory, Responder responder)
 {
     // A voter that takes longer is no longer waited for until it has caught up with that write.
     private static readonly TimeSpan VoterTimeout = TimeSpan.FromSeconds(1);
@@ -24,14 +25,15 @@ internal sealed class AcknowledgementQueue(RaftCore core, AppliedState applied, 
     /// <summary>Answers a request whose entry is applied.</summary>
     public void Acknowledge(BucketRequest request, in BucketReply reply)
     {
+        var reserved = memory.Reserve(reply);
         if (AwaitsAllVoters)
         {
             var until = clock.Now + VoterTimeout;
-            _waiting.Enqueue((applied.Index, until < request.Deadline ? until : request.Deadline, reply));
+            _waiting.Enqueue((applied.Index, until < request.Deadline ? until : request.Deadline, reserved));
         }
         else
         {
-            responder.Reply(reply);
+            responder.Reply(reserved);
         }
     }
 

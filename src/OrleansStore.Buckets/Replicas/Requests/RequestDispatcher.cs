@@ -10,7 +10,8 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Passes the requests that need a leader to their handlers. Other replicas redirect them, or keep them until a leader is known.</summary>
 internal sealed class RequestDispatcher(
     RaftCore core, ReplicaClock clock, ReplicaConditions conditions, Backlog backlog, ElectionWaiters election, ReadQueue readQueue, BlockedRequests blocked,
-    WriteHandler writes, VoteHandler votes, ReadHandler reads, NearbyHandler nearby, Leadership leadership, SplitGate splits, Responder responder)
+    WriteHandler writes, VoteHandler votes, ReadHandler reads, NearbyHandler nearby, Leadership leadership, SplitGate splits, ReplyMemory memory,
+    Responder responder)
 {
     public void Submit(ulong token, BucketRequest request)
     {
@@ -133,6 +134,12 @@ internal sealed class RequestDispatcher(
 
     private void Accept(ulong token, BucketRequest request)
     {
+        if (memory.Refuses(request))
+        {
+            responder.Refuse(token, request, Refusal.Throttled);
+            return;
+        }
+
         if (!splits.TryAdmit(token, request))
         {
             return;

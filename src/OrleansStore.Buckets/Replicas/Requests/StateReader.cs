@@ -12,7 +12,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <remarks>A read that would wait for the disk finishes in the background, on a copy of the state. Its result is fixed by then.</remarks>
 internal sealed class StateReader(
     RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, BackgroundReads background, Backlog backlog, Responder responder,
-    ReplicaConditions conditions, BucketReplicaOptions options)
+    ReplyMemory memory, ReplicaConditions conditions, BucketReplicaOptions options)
 {
     public void Answer(ulong token, BucketRequest request)
     {
@@ -26,7 +26,7 @@ internal sealed class StateReader(
         }
         else if (!state.Tables.IsSlow || IsCached(state, request))
         {
-            responder.Reply(Read(token, request, state, applied.Index, copies));
+            Send(token, request, memory.TryReserve(Read(token, request, state, applied.Index, copies), state), Refusal.Throttled);
         }
         else if (backlog.IsFull)
         {
@@ -77,18 +77,24 @@ internal sealed class StateReader(
 
     private void AnswerLater(ulong token, BucketRequest request, BucketState frozen, LogIndex index, int copies)
     {
-        BucketReply? result = null;
-        background.Start(frozen, () => result = Read(token, request, frozen, index, copies), () =>
+        // The first refusal remains if the read fails.
+        var (result, refusal) = ((BucketReply?)null, Refusal.Unavailable);
+        background.Start(
+            frozen,
+            () => (result, refusal) = (memory.TryReserve(Read(token, request, frozen, index, copies), frozen), Refusal.Throttled),
+            () => Send(token, request, result, refusal));
+    }
+
+    private void Send(ulong token, BucketRequest request, in BucketReply? result, Refusal otherwise)
+    {
+        if (result is { } reply)
         {
-            if (result is { } reply)
-            {
-                responder.Reply(reply);
-            }
-            else
-            {
-                responder.Refuse(token, request, Refusal.Unavailable);
-            }
-        });
+            responder.Reply(reply);
+        }
+        else
+        {
+            responder.Refuse(token, request, otherwise);
+        }
     }
 
     /// <summary>

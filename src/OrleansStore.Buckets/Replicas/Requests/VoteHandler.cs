@@ -11,7 +11,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Handles the requests that prepare, commit, abort or query this bucket's part of a cross-bucket transaction, on the leader.</summary>
 internal sealed class VoteHandler(
     RaftCore core, AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, LeaderTenure tenure,
-    SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder, HistoryTrimmer history, DeadlockRule deadlocks,
+    SettingsProposer settings, AcknowledgementQueue acknowledgements, ReplyMemory memory, Responder responder, HistoryTrimmer history, DeadlockRule deadlocks,
     KeyTurns turns, TimeSpan tickInterval)
 {
     // How long a new leader waits for prepare requests before it votes no on an unknown part. Without this delay, a transaction that wakes buckets would fail,
@@ -80,6 +80,8 @@ internal sealed class VoteHandler(
             turns.Observe(request, prepare.Part.Transaction, vote.Result);
         }
 
+        // The sender of a decision has no use for the records that the part has read.
+        vote = request is PartRequest { Command: ResolveCommand { Verdict: PartVerdict.Commit or PartVerdict.Abort } } ? vote.WithoutRecords() : vote;
         var isYes = vote.Status is VoteStatus.Yes or VoteStatus.Committed;
         var reply = new BucketReply(token)
         {
@@ -91,7 +93,7 @@ internal sealed class VoteHandler(
         }
         else
         {
-            responder.Reply(reply);
+            responder.Reply(memory.Reserve(reply));
         }
     }
 

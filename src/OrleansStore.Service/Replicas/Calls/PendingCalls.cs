@@ -67,7 +67,17 @@ internal sealed class PendingCalls(CorrelationIds ids, SiloClock clock, WorkGrou
         return isSent ? call.WaitAsync(cancellationToken) : new(new CallResult(CallStatus.NotSent));
     }
 
-    public void Complete(DatacenterId from, ulong id, in CallResult result) => Take(from, id)?.SetResult(result);
+    public void Complete(DatacenterId from, ulong id, in CallResult result)
+    {
+        if (Take(from, id) is { } call)
+        {
+            call.SetResult(result);
+        }
+        else
+        {
+            result.Reply.Reservation?.Dispose();
+        }
+    }
 
     /// <summary>Ends the calls whose deadline has passed as lost.</summary>
     public void Tick() => Abandon(clock.Now, static (call, now) => now >= call.Deadline);
@@ -116,7 +126,9 @@ internal sealed class PendingCalls(CorrelationIds ids, SiloClock clock, WorkGrou
         public async ValueTask<CallResult> WaitAsync(CancellationToken cancellationToken)
         {
             _cancellation = cancellationToken.UnsafeRegister(static (call, token) => ((Call)call!).Cancel(token), this);
-            return await Task;
+            var result = await Task;
+            result.Reply.Reservation?.Dispose();
+            return result;
         }
 
         protected override void Recycle()

@@ -57,6 +57,7 @@ internal sealed class RequestPoster(
         else
         {
             messenger.TrySendReply(request.Link, request.Id, request.Bucket, result);
+            result.Reply.Reservation?.Dispose();
         }
     }
 

@@ -78,6 +78,8 @@ internal sealed class HostServices
 
     public required TableBudget TableBudget { get; init; }
 
+    public required ReplyBudget ReplyBudget { get; init; }
+
     public required TableThreads TableThreads { get; init; }
 
     public required OutboxCourier Outbox { get; init; }

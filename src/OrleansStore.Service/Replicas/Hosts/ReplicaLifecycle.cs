@@ -74,6 +74,7 @@ internal sealed class ReplicaLifecycle(
                 Replica.Tables.MaxRangeBytes = services.TableBudget.MaxRangeBytes;
                 Replica.Conditions.IsBudgetExceeded = () => services.TableBudget.IsExceeded;
                 Replica.Conditions.TryTakeAllowance = write => services.TableBudget.Allowance.TryTake(bucket.Keyspace, write, services.Clock.Now);
+                Replica.Conditions.ReplyBudget = services.ReplyBudget;
                 Replica.Conditions.HasTooManyLocks = HasTooManyLocks;
                 Replica.Conditions.CanFreeEnoughSpace = services.Storage.CanFreeEnoughSpace;
                 Replica.Conditions.ReadSessionUse = () => services.TableBudget.ReadSessionUse(bucket.Keyspace);

@@ -3,6 +3,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Admission;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Memory;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Work;
 
@@ -25,6 +26,7 @@ internal sealed class RouterEnvironment : IDisposable
         Admission = new FairGate(options.MaxInFlight, options.MaxScans, time, () => client.Distance);
         Metrics = new RouterMetrics(datacenter, Admission, () => status.Readiness);
         FanOut = new FanOut(options.MaxInFlight / 2);
+        TransactionMemory = new ReplyBudget(() => client.Memory.TransactionBytes, time);
         TopologyAdopted = new Signal(time);
         Caller = new BucketCaller(client, status, TopologyAdopted, time, Random, options, Metrics);
     }
@@ -53,6 +55,9 @@ internal sealed class RouterEnvironment : IDisposable
     public BucketCaller Caller { get; }
 
     public FairGate Admission { get; }
+
+    /// <summary>The memory for the records that running transactions over several buckets have read.</summary>
+    public ReplyBudget TransactionMemory { get; }
 
     public AgeClock Ages { get; } = new();
 

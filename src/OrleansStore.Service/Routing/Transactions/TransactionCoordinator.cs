@@ -45,7 +45,8 @@ internal sealed class TransactionCoordinator(
         await Task.WhenAll(split.Whole.UsesLeases ? split.Shares.Select(share => participants.AnticipateLeasesAsync(share, context, clock)) : []);
         for (WriteResult? unknown = null; ; split = split.PlanAgain())
         {
-            var port = new Port(environment, participants, decisions, context, clock);
+            using var held = new HeldResults(environment.TransactionMemory);
+            var port = new Port(environment, participants, decisions, held, context, clock);
             var result = await new TransactionRun(split, identity, port) { OmitsRevision = context.OmitsRevision }.RunAsync(cancellationToken);
             if (result.Status == WriteStatus.IdempotencyMismatch && split.Shares.Any(static share => share.Map.RangeOf(share.Bucket).Splits > 0))
             {
@@ -66,19 +67,27 @@ internal sealed class TransactionCoordinator(
 
     private async ValueTask<WriteResult?> ReadAsync(SplitTransaction split, RequestContext context, RequestClock clock)
     {
+        using var held = new HeldResults(environment.TransactionMemory);
         try
         {
-            var nearby = await Task.WhenAll(split.Shares.Select(share => participants.ReadNearbyAsync(share, context, clock)));
-            return await new InstantRead(split, (share, since) => participants.QueryAsync(share, since, context, clock)).RunAsync(nearby);
+            return await new InstantRead(split, QueryAsync).RunAsync(await Task.WhenAll(split.Shares.Select(ReadNearbyAsync)));
         }
         catch (BucketSplitException)
         {
             return await ReadAsync(split.PlanAgain(), context, clock);
         }
+
+        async Task<WriteResult?> ReadNearbyAsync(TransactionShare share) =>
+            await participants.ReadNearbyAsync(share, context, clock) is { } answer && held.TryHold(share.Bucket, answer) ? answer : null;
+
+        async ValueTask<WriteResult> QueryAsync(TransactionShare share, Revision? since) =>
+            await participants.QueryAsync(share, since, context, clock) is var answer && held.TryHold(share.Bucket, answer) ? answer
+            : environment.ThrottledWrite();
     }
 
     private sealed class Port(
-        RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions, RequestContext context, RequestClock clock) : ITransactionPort
+        RouterEnvironment environment, ParticipantCaller participants, DecisionSender decisions, HeldResults held, RequestContext context, RequestClock clock)
+        : ITransactionPort
     {
         private readonly ulong _age = environment.Ages.Create(environment.Wall, environment.Random);
 
@@ -108,7 +117,8 @@ internal sealed class TransactionCoordinator(
                     environment.Ages.Observe(vote.Time - environment.Wall);
                 }
 
-                return vote;
+                // A vote is final, so a lack of memory truncates the results instead of refusing the transaction.
+                return held.TryHold(share.Bucket, vote.Result) ? vote : vote.WithoutRecords();
             }
             catch (BucketSplitException)
             {
