@@ -19,6 +19,9 @@ public sealed class HeapTests
     [ProgramFact("python3", "h2load"), Trait("Category", "Long")]
     public Task Server_SurvivesFloodsOfHttp2() => RunAsync("http2", TimeSpan.FromMinutes(30));
 
+    [ProgramFact("python3"), Trait("Category", "Long")]
+    public Task Server_SurvivesFloodsOfLargeReads() => RunAsync("values", TimeSpan.FromMinutes(30));
+
     private static Task CheckAsync(TimeSpan timeout, params string[] arguments) => RunAsync("heap", timeout, arguments);
 
     private static Task RunAsync(string scenario, TimeSpan timeout, params string[] arguments)

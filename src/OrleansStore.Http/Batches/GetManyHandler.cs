@@ -1,5 +1,6 @@
 using OrleansStore.Contract;
 using OrleansStore.Http.Bodies;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Targets;
@@ -13,7 +14,7 @@ namespace OrleansStore.Http.Batches;
 /// More than 64 linearizable gets become one query for each bucket. The batch first samples eight values at the nearest replicas, and asks only for twice as
 /// many keys as are likely to fit into the response. If a shared query is refused, each key is tried on its own, so it keeps its own result.
 /// </remarks>
-internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consistency)
+internal sealed class GetManyHandler(BatchSteps steps, AnswerLease memory, ReadConsistency consistency)
 {
     public static readonly string[] Parameters = [ConsistencyText.Parameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
 
@@ -25,7 +26,9 @@ internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consisten
     private static readonly GetResultEntry Missing = new(Code: ProblemTypes.NotFound.Code);
     private static readonly GetResultEntry Skipped = new(Skipped: true);
 
+    private readonly Lock _gate = new();
     private long _valueBytes;
+    private long _heldBytes;
 
     public static async Task HandleAsync(Exchange exchange)
     {
@@ -42,14 +45,19 @@ internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consisten
 
         exchange.Use(level);
         var steps = new BatchSteps(exchange, isWrite: false);
-        var (handler, results) = (new GetManyHandler(steps, level.Consistency), new GetResultEntry[keys.Count]);
+        var (handler, results) = (new GetManyHandler(steps, exchange.Answer, level.Consistency), new GetResultEntry[keys.Count]);
         if (keys.Count > FanOut.OwnWorkers && level.Consistency == ReadConsistency.Linearizable)
         {
             await handler.ReadByBucketAsync(keys, results);
         }
 
         await steps.ForEachAsync(keys.Count, async index => results[index] ??= await handler.ReadAsync(keys[index]));
-        await Reply.LongJsonAsync(exchange, new GetManyAnswer(results));
+
+        // The response is encoded at once and reserves its own memory, so a slow caller need not hold the values too.
+        exchange.Answer.Release();
+        var sending = Reply.LongJsonAsync(exchange, new GetManyAnswer(results));
+        Array.Clear(results);
+        await sending;
     }
 
     private static ScanEntry EntryOf(StoreRecord record) => new(
@@ -86,10 +94,21 @@ internal sealed class GetManyHandler(BatchSteps steps, ReadConsistency consisten
         {
             // The first value is returned however large it is, so that repeating the skipped keys makes progress.
             var total = Interlocked.Add(ref _valueBytes, record.Value.Length);
-            return total <= MaxValueBytes || total == record.Value.Length ? new GetResultEntry(EntryOf(record)) : Skipped;
+            return total <= MaxValueBytes || total == record.Value.Length ? Hold(record) : Skipped;
         }
 
         return ResultOf(ProblemDetails.Of(read.Status, read.RetryAfter, consistency));
+    }
+
+    // A value stays in memory while the other keys are read. If there is no memory for it, the whole batch is refused, as its response would be.
+    private GetResultEntry Hold(StoreRecord record)
+    {
+        lock (_gate)
+        {
+            memory.Cover(_heldBytes += record.Value.Length, mayRefuse: true);
+        }
+
+        return new GetResultEntry(EntryOf(record));
     }
 
     private static GetResultEntry ResultOf(Problem problem) =>

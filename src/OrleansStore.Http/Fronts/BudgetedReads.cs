@@ -62,12 +62,24 @@ internal static class BudgetedReads
             : default;
 
     /// <summary>Reserves the memory of the records that an admitted transaction has returned.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.OutcomeUnknown"/>: the results of other writes have taken twice the budget.</exception>
     public static void Hold(Exchange exchange, OrderedTransaction transaction, WriteResult result)
     {
-        if (transaction.ReturnsRecords)
+        if (!transaction.ReturnsRecords)
         {
-            exchange.Answer.Resize(result.Ordered?.Steps.Sum(SizeOf) ?? 0, mayRefuse: transaction.IsReadOnly);
+            return;
         }
+
+        // Transactions with few records are admitted without memory, so any number of them can find large values at once.
+        var (bytes, answers) = (result.Ordered?.Steps.Sum(SizeOf) ?? 0, exchange.Facade.Answers);
+        if (!transaction.IsReadOnly && bytes > AnswerLease.FreeBytes && answers.Used / 2 > answers.Capacity)
+        {
+            answers.CountRefused();
+            throw new StoreException(
+                ErrorCode.OutcomeUnknown, "The transaction has run, but the server has no memory for its results. Read its keys again.", isTransient: true);
+        }
+
+        exchange.Answer.Resize(bytes, mayRefuse: transaction.IsReadOnly);
     }
 
     private static long SizeOf(OrderedStepResult step) => SizeOf(step.Records) + step.Steps.Sum(SizeOf);

@@ -85,9 +85,9 @@ internal static class Reply
         var taken = answers.Take(bytes, bytes);
         if (taken == 0 && !exchange.Answer.TryReserveOverflow(bytes))
         {
+            // A refusal may be delayed. The exception ends the methods that hold the value, so that it is freed meanwhile.
             exchange.Response.Clear();
-            await ProblemAsync(exchange, Problem.Throttled(AnswerBudget.Refusal));
-            return;
+            throw new ProblemException(Problem.Throttled(AnswerBudget.Refusal));
         }
 
         try
