@@ -24,7 +24,7 @@ public readonly record struct BucketReply(
     /// <summary>The answer to a <see cref="CutRequest"/>.</summary>
     internal CutAnswer? Cut { get; init; }
 
-    /// <summary>The memory of the records that were copied from tables. Whoever takes the reply from its last queue disposes of it.</summary>
+    /// <summary>The memory of the records that were copied from tables. The receiving call or link disposes of it.</summary>
     internal IDisposable? Reservation { get; init; }
 
     /// <summary>The number of splits of the bucket, if it is above <see cref="BucketRequest.Splits"/>; otherwise 0.</summary>
