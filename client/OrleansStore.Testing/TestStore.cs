@@ -94,18 +94,11 @@ public sealed class TestStore : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(time, MaxClockOffset - _clock.Offset);
-        _clock.Advance(time);
 
-        // Reads return an expired record until the leader of its bucket has removed it. A sleeping bucket wakes by itself for that.
-        var (now, keysOnly) = (_clock.GetUtcNow(), new ScanOptions { IncludeValues = false, Timeout = CallOptions.MaxTimeout });
-        foreach (var keyspace in (await Client.ListKeyspacesAsync(keysOnly, cancellationToken)).Where(static keyspace => !keyspace.IsDeleting))
-        {
-            var records = Client.InKeyspace(keyspace.Name);
-            while (await records.ScanAsync(keysOnly, cancellationToken).AnyAsync(item => item.ExpiresAt <= now, cancellationToken))
-            {
-                await Task.Delay(PollInterval, cancellationToken);
-            }
-        }
+        // A transaction can return before its buckets have applied it, which starts a time to live. A scan waits for such transactions.
+        await ScanUntilNoneExpiredAsync(cancellationToken);
+        _clock.Advance(time);
+        await ScanUntilNoneExpiredAsync(cancellationToken);
     }
 
     /// <summary>Breaks all connections, and every new one, until <see cref="Reconnect"/> is called. The store keeps running and keeps its data.</summary>
@@ -128,6 +121,20 @@ public sealed class TestStore : IAsyncDisposable
         await _server.StopAsync();
         await _server.DisposeAsync();
         await _datacenter.DisposeAsync();
+    }
+
+    // Reads return an expired record until the leader of its bucket has removed it. A sleeping bucket wakes by itself for that.
+    private async Task ScanUntilNoneExpiredAsync(CancellationToken cancellationToken)
+    {
+        var (now, keysOnly) = (_clock.GetUtcNow(), new ScanOptions { IncludeValues = false, Timeout = CallOptions.MaxTimeout });
+        foreach (var keyspace in (await Client.ListKeyspacesAsync(keysOnly, cancellationToken)).Where(static keyspace => !keyspace.IsDeleting))
+        {
+            var records = Client.InKeyspace(keyspace.Name);
+            while (await records.ScanAsync(keysOnly, cancellationToken).AnyAsync(item => item.ExpiresAt <= now, cancellationToken))
+            {
+                await Task.Delay(PollInterval, cancellationToken);
+            }
+        }
     }
 
     private static async Task<StoreDatacenter> StartDatacenterAsync(ILoggerFactory loggers, TimeProvider clock)

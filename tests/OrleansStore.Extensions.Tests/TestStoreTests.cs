@@ -59,6 +59,22 @@ public sealed class TestStoreTests : StoreTest
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => Store.AdvanceClockAsync(TimeSpan.MaxValue));
     }
 
+    // A transaction over several buckets returns before they apply it, and a time to live starts only then.
+    [Fact]
+    public async Task AdvanceClock_ExpiresRecords_OfATransactionThatHasJustReturned()
+    {
+        var hour = Expiry.After(TimeSpan.FromHours(1));
+        var transactions = Enumerable.Range(0, 100).Select(number => Operation.Put($"k{number}", "v"u8.ToArray(), expiry: hour)).Chunk(10);
+        for (var round = 0; round < 10; round++)
+        {
+            await Task.WhenAll(transactions.Select(async puts => await Client.CommitAsync(new Transaction([], [.. puts])).ThrowIfNotApplied()));
+
+            await Store.AdvanceClockAsync(TimeSpan.FromHours(2));
+
+            Assert.Empty(await ScanAsync("k"));
+        }
+    }
+
     [Fact]
     public async Task Disconnect_BreaksOpenConnections_AndKeepsTheData()
     {
