@@ -79,7 +79,7 @@ internal sealed class ReplicaParts
         Parking = new ParkingPolicy(core, Applied, Clock, Conditions, Backlog, Writes, Replay, Snapshots, DueTime, Members, Duties.Tenure, Sleep, options);
         var applier = new EntryApplier(
             core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members, Split, Forwarded);
-        Readys = new ReadyProcessor(core, Clock, Writes, applier, ReadQueue, Requests, effects);
+        Readys = new ReadyProcessor(core, Clock, Writes, applier, ReadQueue, Requests, Members, effects);
     }
 
     public AppliedState Applied { get; }

@@ -41,6 +41,9 @@ internal sealed class ReplicaGroup
     /// <summary>How many snapshots have left for another member.</summary>
     public int SnapshotsSent { get; private set; }
 
+    /// <summary>Whether the sender of a snapshot learns that its transfer has ended.</summary>
+    public bool ReportsTransfers { get; set; } = true;
+
     /// <summary>Whether snapshots are on their way and do not arrive; those that did arrive when it ends.</summary>
     public bool HoldsSnapshots
     {
@@ -169,7 +172,10 @@ internal sealed class ReplicaGroup
             _onTheWay.Enqueue(() =>
             {
                 to.Replica.ReceiveSnapshot(Time, message with { Snapshot = new RaftSnapshot(message.Snapshot!.Metadata, 77) }, state);
-                from.Replica.ReportSnapshot(Time, message.To, isDelivered: true);
+                if (ReportsTransfers)
+                {
+                    from.Replica.ReportSnapshot(Time, message.To, isDelivered: true);
+                }
             });
             ArriveUnlessHeld();
         }

@@ -61,6 +61,32 @@ public sealed class WitnessTests
     }
 
     [Fact]
+    public void Witness_DropsTheRecordsOfASnapshot_IfTheEndOfItsTransferIsNotReported()
+    {
+        var group = new ReplicaGroup(
+            static options => new() { Raft = options.Raft, MinSnapshotLogBytes = 3_000, TrailingLogBytes = 0 }, FeatureLevels.Coordination);
+        group.ReportsTransfers = false;
+        group.Elect(1);
+        var (leader, witness) = (group[1].Replica, group[3].Replica);
+        leader.FollowWitness(group.Time, new ReplicaId(3), hasItsMembers: true);
+        group.Tick(5);
+        group[3].IsCut = true;
+        for (var i = 0; i < 20; i++)
+        {
+            group.Write(1, Transaction.Of(ReplicaGroup.Put("key", new string('v', 3_000))));
+        }
+
+        group.Tick(5);
+        leader.RequestSnapshot(leader.Applied);
+        group.Tick(1);
+
+        group[3].IsCut = false;
+        group.Tick(20);
+
+        Assert.Equal((1, leader.Applied, true), (group.SnapshotsSent, witness.Applied, witness.State.IsHollow));
+    }
+
+    [Fact]
     public void NewWitness_GetsItsOwnRelease_IfThatOfAFormerOneWasPending()
     {
         var group = new ReplicaGroup(featureLevel: FeatureLevels.Coordination);

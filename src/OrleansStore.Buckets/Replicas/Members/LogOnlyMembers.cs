@@ -107,13 +107,10 @@ internal sealed class LogOnlyMembers(
         }
     }
 
-    public void OnTransferEnded(ReplicaId member)
-    {
-        _refills.Find(refill => refill.Member == member)?.SentIn = Term.None;
+    /// <summary>A snapshot gives the witness all records, so it needs a release. The group may fall asleep before the transfer is reported.</summary>
+    public void OnTransferBegan(ReplicaId member) => _releaseAt = member == Listed.Witness ? applied.Index : _releaseAt;
 
-        // The witness may have all records now, even if its response was lost.
-        _releaseAt = member == Listed.Witness ? applied.Index : _releaseAt;
-    }
+    public void OnTransferEnded(ReplicaId member) => _refills.Find(refill => refill.Member == member)?.SentIn = Term.None;
 
     public void CountApplied(long bytes) => _bytesSinceRelease += bytes;
 

@@ -1,15 +1,18 @@
 using System.Runtime.InteropServices;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Log;
+using OrleansStore.Buckets.Replicas.Members;
 using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.Replicas.Requests;
 using OrleansStore.Consensus;
+using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Buckets.Replicas.Raft;
 
 /// <summary>Turns the output of the Raft core into effects, and reports completed writes back to the core.</summary>
 internal sealed class ReadyProcessor(
-    RaftCore core, ReplicaClock clock, WriteQueue writes, EntryApplier applier, ReadQueue reads, RequestDispatcher requests, ReplicaEffects effects)
+    RaftCore core, ReplicaClock clock, WriteQueue writes, EntryApplier applier, ReadQueue reads, RequestDispatcher requests, LogOnlyMembers members,
+    ReplicaEffects effects)
 {
     private readonly Stack<Ready> _pool = new();
 
@@ -47,7 +50,15 @@ internal sealed class ReadyProcessor(
 
     private void Process(Ready ready)
     {
-        effects.Messages.AddRange(CollectionsMarshal.AsSpan(ready.MessageList));
+        foreach (ref readonly var message in CollectionsMarshal.AsSpan(ready.MessageList))
+        {
+            effects.Messages.Add(message);
+            if (message.Type == RaftMessageType.InstallSnapshot)
+            {
+                members.OnTransferBegan(message.To);
+            }
+        }
+
         foreach (var round in ready.ReadStateList)
         {
             reads.Confirm(round);
