@@ -28,6 +28,14 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     public Task History_IsDecided_AfterALongOutage() => RunSeedsAsync(SeedRange.Of([9_403_936]));
 
+    // The witness installs a snapshot, and the group falls asleep before its leader learns that the transfer has ended.
+    [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
+    public Task Witness_DropsItsRecords_AfterASnapshot() => RunSeedsAsync(SeedRange.Of([9_410_086]));
+
+    // A bit flips in one silo while another joins. Destroying that one too would take two of the three voters of a new keyspace.
+    [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
+    public Task JoiningSilo_IsNotDestroyed_WhileAnotherLossIsUnrepaired() => RunSeedsAsync(SeedRange.Of([9_408_318]));
+
     // No variable changes these seeds, so the check cannot be skipped.
     [Fact, Trait("Category", "Slow"), Trait("Category", "Seeds")]
     public async Task Seeds_ReachEveryRequiredState()

@@ -178,6 +178,42 @@ public sealed class AddedSiloTests : IDisposable
         Assert.Equal(Content, restored.Read(1, "file"));
     }
 
+    // Two of the three voters of a bucket are then untrustworthy, so neither can be replaced.
+    [Fact]
+    public void Rescue_SavesEverything_IfADamagedAndADestroyedSiloWaitForEachOther()
+    {
+        var store = _scene.Start(adapt: static settings => settings with { Spares = 1, Buckets = new() { MinSnapshotLogBytes = 65_536 } });
+        Grow(store, 4);
+        store.Await(true, () => store.Run(1, () => store.RouterOf(1).Status.Silos.ListAsync(CancellationToken.None))
+            .All(static silo => silo is { Replicas: > 0, MovesLeft: 0 }));
+        for (var number = 0; number < 40; number++)
+        {
+            store.Write($"key-{number}", new string('v', 20_000));
+        }
+
+        var expected = store.List();
+        store.World.RunFor(TimeSpan.FromSeconds(7));
+        store.Kill(4);
+        store.Kill(3, CrashLoss.Nothing);
+        var map = store[1].Buckets.Placement;
+        var folder = $"/snapshots/{map.Buckets.First(bucket => !map.IsHeldBy(bucket, VirtualCluster.IdOf(4)))}/";
+        var snapshot = store.DiskOf(3).Files().First(file => file.Path.Contains(folder, StringComparison.Ordinal)).Path;
+        store.DiskOf(3).FlipBit(snapshot, 8 * 10_000);
+        store.Start(3);
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Equal(expected, store.List());
+        store.Await(true, () => store[3].Store.Readiness.Reasons.Any(static reason => reason.Code == ReadinessCodes.RecordsDamaged));
+
+        Assert.Contains("last copy", Change(store, 4, SiloChangeKind.Lost), StringComparison.Ordinal);
+        store.Kill(3);
+        store.World.RunFor(TimeSpan.FromSeconds(3));
+        var saved = store.Perform(new RescueRequest(null, null, false), through: 2);
+        var restored = _scene.Start(datacenters: 1);
+        restored.Restore(new RestoreSpec(saved.Backup!.Value) { UsesDefaultPlacement = true });
+
+        Assert.Equal(expected, restored.List());
+    }
+
     private static string CountCopies(VirtualCluster store) => string.Join(' ', store.Numbers.Select(number => store.CopyFilesOf(number).Count));
 
     private static void Grow(VirtualCluster store, params int[] spares)

@@ -343,10 +343,10 @@ internal sealed class SimNemesis(SimCluster cluster)
         }
     }
 
-    // A silo that has stored nothing yet can be spared by any store. Once it has joined it may vote on topologies, so it must be the only loss.
+    // A silo that has stored nothing yet can be spared by any store. It must still be the only loss, because a new keyspace can count it as a voter.
     private bool MayDestroy(SimDatacenter datacenter) =>
         Datacenters.Any(each => each != datacenter && each.Home == datacenter.Home && !each.IsDestroyed)
-        && (Losses.AllowsAccident || (!datacenter.WasEmptied && (datacenter.IsJoining || Losses is { Unrepaired: [], IsIdle: true })
+        && (Losses.AllowsAccident || (!datacenter.WasEmptied && Losses.Unrepaired is [] && (datacenter.IsJoining || Losses.IsIdle)
             && !cluster.Checks.Copies.HasAnyPart(datacenter)));
 
     private void BeginOutage(SimDatacenter datacenter, TimeSpan duration)
