@@ -148,8 +148,12 @@ public sealed class ScanRequest
     /// <summary>Returns the start of a page that begins with a key in the range, or with the whole group of that key.</summary>
     internal ReadOnlyMemory<byte> StartOf(ReadOnlyMemory<byte> key) => GroupOf(key) is { IsEmpty: false } group ? group : key;
 
-    private ScanRequest With(ReadConsistency consistency, ReadMoment moment, (ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End) bounds) =>
-        new(Namespace, Prefix, bounds.Start, bounds.End, Limit, MaxBytes, IncludeValues, consistency)
+    /// <summary>Returns the same request for a page of at most some bytes.</summary>
+    internal ScanRequest CutTo(long bytes) => bytes >= MaxBytes ? this : With(Consistency, Moment, (Start, End), (int)bytes);
+
+    private ScanRequest With(
+        ReadConsistency consistency, ReadMoment moment, (ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End) bounds, int? maxBytes = null) =>
+        new(Namespace, Prefix, bounds.Start, bounds.End, Limit, maxBytes ?? MaxBytes, IncludeValues, consistency)
         {
             Moment = moment,
             Delimiter = Delimiter,

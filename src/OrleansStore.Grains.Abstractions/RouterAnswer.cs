@@ -41,4 +41,21 @@ public sealed class RouterAnswer<T>
     /// </summary>
     [Id(6)]
     public ErrorCode? TransientError { get; init; }
+
+    /// <summary>Runs when Orleans has written the response to a connection.</summary>
+    [field: NonSerialized]
+    internal Action? OnSent { get; set; }
+
+    // Only the serializer reads this. Orleans' own serialization callbacks would need a service that every client registers.
+    [Id(7)]
+    internal bool SendNotice
+    {
+        get
+        {
+            OnSent?.Invoke();
+            return false;
+        }
+
+        set => _ = value;
+    }
 }

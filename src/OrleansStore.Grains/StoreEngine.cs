@@ -13,6 +13,7 @@ using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Grains.Backups;
 using OrleansStore.Grains.Balancing;
+using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Clustering;
 using OrleansStore.Grains.Hosting;
@@ -35,6 +36,7 @@ internal sealed partial class StoreEngine(
     BucketGrains bucketGrains,
     GatewayStreams streams,
     StoreTopologyHint topology,
+    CallMemory callMemory,
     IServiceProvider services,
     ILoggerFactory loggers) : ILifecycleParticipant<ISiloLifecycle>
 {
@@ -55,6 +57,9 @@ internal sealed partial class StoreEngine(
     /// <exception cref="StoreException">The silo has not started it yet.</exception>
     public StoreDatacenter Datacenter =>
         _datacenter ?? throw new StoreException(ErrorCode.Unavailable, "The store of this silo has not started yet.", isTransient: true);
+
+    /// <summary>The memory for the responses to grain calls.</summary>
+    public CallMemory CallMemory => callMemory;
 
     /// <summary>This silo's access to the shared links. Null before the store has started, or if the datacenter has a single silo.</summary>
     public SiloSwitch? Switch => _datacenter?.Switch;

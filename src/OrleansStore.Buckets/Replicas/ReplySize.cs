@@ -14,9 +14,7 @@ internal static class ReplySize
     public static long Of(WriteResult result) =>
         (result.Steps.IsEmpty ? 0 : result.Steps.Sum(static step => Of(step.Records))) + (result.Ordered?.Steps.Sum(Of) ?? 0);
 
-    private static long Of(OrderedStepResult step) => Of(step.Records) + step.Steps.Sum(Of);
-
-    private static long Of(ImmutableArray<StoreRecord> records)
+    public static long Of(ImmutableArray<StoreRecord> records)
     {
         var bytes = 0L;
         foreach (var record in records)
@@ -26,4 +24,6 @@ internal static class ReplySize
 
         return bytes;
     }
+
+    private static long Of(OrderedStepResult step) => Of(step.Records) + step.Steps.Sum(Of);
 }

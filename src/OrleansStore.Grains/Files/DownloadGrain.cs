@@ -7,7 +7,8 @@ namespace OrleansStore.Grains.Files;
 
 /// <summary>Keeps one version of a file open in this silo, while a remote caller fetches its batches.</summary>
 [PreferLocalPlacement]
-internal sealed class DownloadGrain(IStoreRouter router, ClusterClientGate gate, TimeProvider time) : TransferGrain(router, gate, time), IDownloadGrain
+internal sealed class DownloadGrain(IStoreRouter router, CallMemory memory, ClusterClientGate gate, TimeProvider time)
+    : TransferGrain(router, gate, time), IDownloadGrain
 {
     private IAsyncEnumerator<ReadOnlyMemory<byte>>? _pieces;
 
@@ -40,7 +41,7 @@ internal sealed class DownloadGrain(IStoreRouter router, ClusterClientGate gate,
         KeepAlive();
         try
         {
-            return new() { Result = new FileContent(File: null, await FileBatches.ReadAsync(_pieces)) };
+            return new() { Result = new FileContent(File: null, await memory.ReadBatchAsync(_pieces, FileBatches.BatchBytes)) };
         }
         catch (StoreException failure)
         {

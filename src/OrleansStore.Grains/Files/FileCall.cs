@@ -15,7 +15,8 @@ namespace OrleansStore.Grains.Files;
 
 /// <summary>Translates one message about files into a request to this silo's pipeline.</summary>
 /// <param name="enterAsync">Authenticates the caller for an operation, opens the keyspace, and applies the terms of a read.</param>
-internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService Store, RequestContext Context)>> enterAsync)
+/// <param name="memory">Limits the bytes of files that are being read.</param>
+internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService Store, RequestContext Context)>> enterAsync, CallMemory memory)
 {
     private static readonly ReadTerms Linearizable = new();
 
@@ -86,7 +87,7 @@ internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService 
     private static PrefixDeletion OfFiles(PrefixDeletion step) =>
         new(NamespaceId.Files, step.Prefix) { Id = step.Id, IsDryRun = step.IsDryRun, Expected = step.Expected, Locks = step.Locks, From = step.From };
 
-    private static async ValueTask<FileContent> ContentOfAsync(OpenedFile? file, ReadFile read)
+    private async ValueTask<FileContent> ContentOfAsync(OpenedFile? file, ReadFile read)
     {
         if (file is null)
         {
@@ -106,7 +107,7 @@ internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService 
         }
 
         await using var pieces = new OpenedPieces(file, offset);
-        return content with { Pieces = await FileBatches.ReadAsync(pieces) };
+        return content with { Pieces = await memory.ReadBatchAsync(pieces, size - offset) };
     }
 
     private async ValueTask<object?> TranslateUploadAsync(object message) => message switch

@@ -56,6 +56,15 @@ internal sealed class UploadGrain(IStoreRouter router, ClusterClientGate gate, T
         return AwaitProgressAsync(_write);
     }
 
+    /// <summary>Ends an activation whose first call was refused before it reached the grain.</summary>
+    public void EndIfUnused()
+    {
+        if (_write is null)
+        {
+            DeactivateOnIdle();
+        }
+    }
+
     // The body then ends before its declared length, so the request fails and frees its buffers.
     protected override Task ReleaseAsync()
     {

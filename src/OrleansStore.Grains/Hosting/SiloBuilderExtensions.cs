@@ -62,6 +62,7 @@ public static class SiloBuilderExtensions
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(static provider => provider.GetRequiredService<StoreEngine>());
         silo.AddGrainService<SiloService>();
         silo.AddGrainService<DiskService>();
+        AddClientLimits(services);
         AddJoining(services);
         AddPlacement(services);
         if (!services.Any(static service => service.ServiceType == typeof(IGrainStorage) && OrleansStoreOptions.BackupStorageName.Equals(service.ServiceKey)))
@@ -109,6 +110,14 @@ public static class SiloBuilderExtensions
         {
             serializer.AddAssembly(Assembly.Load(part.AssemblyName));
         }
+    }
+
+    private static void AddClientLimits(IServiceCollection services)
+    {
+        services.TryAddSingleton(static provider => new CallMemory(() => OptionsOf(provider).Buckets));
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IIncomingGrainCallFilter, RequestLimit>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IIncomingGrainCallFilter, AnswerLimit>());
+        GatewaySockets.Add(services);
     }
 
     private static void AddJoining(IServiceCollection services)

@@ -10,18 +10,7 @@ internal sealed class SiloListeners
 {
     private readonly ConcurrentQueue<IConnectionListener> _bound = new();
 
-    /// <summary>Wraps the factories that Orleans has registered for the silo port and the gateway port.</summary>
-    public void Track(IServiceCollection services)
-    {
-        for (var i = 0; i < services.Count; i++)
-        {
-            if (services[i] is { IsKeyedService: true, KeyedImplementationFactory: { } create } each && each.ServiceType == typeof(IConnectionListenerFactory))
-            {
-                services[i] = ServiceDescriptor.KeyedSingleton<IConnectionListenerFactory>(
-                    each.ServiceKey, (provider, key) => new Factory((IConnectionListenerFactory)create(provider, key), _bound));
-            }
-        }
-    }
+    public void Track(IServiceCollection services) => ListenerFactories.Wrap(services, (factory, _) => new Factory(factory, _bound));
 
     public async Task CloseAsync()
     {

@@ -59,13 +59,13 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         RunAsync(new CommitRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
-        RunAsync(new ScanPageRequest(request), timeout, terms: null, reply => PageOf(reply, request.IsDescending), NoPage);
+        RunAsync(PageRequestOf(request), timeout, terms: null, reply => PageOf(reply, request.IsDescending), NoPage);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout)
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(terms);
-        return RunAsync(new ScanPageRequest(request.At(terms.Consistency)), timeout, terms, reply => PageOf(reply, request.IsDescending), NoPage);
+        return RunAsync(PageRequestOf(request.At(terms.Consistency)), timeout, terms, reply => PageOf(reply, request.IsDescending), NoPage);
     }
 
     public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
@@ -175,7 +175,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
             RevokeLease revoke => await WriteStepAsync(new RevokeLeaseRequest(revoke.Lease, revoke.Identity)),
             ListLeases list => await ListAsync(
                 new ListLeasesRequest(list.Position, ScanRequest.MaxLimit), static lease => new LeaseSummary(lease.Id.Value, lease.TimeToLive)),
-            _ => await new FileCall(EnterOnTermsAsync).TranslateAsync(envelope)
+            _ => await new FileCall(EnterOnTermsAsync, engine.CallMemory).TranslateAsync(envelope)
                 ?? throw new ArgumentException($"This silo does not support the request {envelope?.GetType().Name}.", nameof(envelope)),
         };
 
@@ -232,6 +232,8 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
             span?.End(status: null, isError: false);
         }
     }
+
+    private ScanPageRequest PageRequestOf(ScanRequest scan) => new(scan) { Reserve = () => scan.CutTo(engine.CallMemory.PageBytes) };
 
     private TraceSpan? StartSpan() => TraceSpan.StartRequest(
         "grain call", ActivityKind.Server, StoreActivities.ParentOf(TraceParent.Current), engine.Store.Datacenter, isExplained: false, TimeProvider.System);

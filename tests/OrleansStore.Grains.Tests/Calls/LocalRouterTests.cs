@@ -13,7 +13,7 @@ public sealed class LocalRouterTests
     [Fact]
     public async Task ASiloWhoseStoreHasNotStarted_SaysSo_AndThrowsNothingThatWouldNotArrive()
     {
-        var engine = new StoreEngine(Options.Create(new OrleansStoreOptions()), null!, null!, null!, null!, NullLoggerFactory.Instance);
+        var engine = new StoreEngine(Options.Create(new OrleansStoreOptions()), null!, null!, null!, null!, null!, NullLoggerFactory.Instance);
         var router = new LocalRouter(engine);
         var (key, time) = (StoreKey.FromText("a"), TimeSpan.FromSeconds(1));
 
