@@ -36,6 +36,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     public Task JoiningSilo_IsNotDestroyed_WhileAnotherLossIsUnrepaired() => RunSeedsAsync(SeedRange.Of([9_408_318]));
 
+    // Two of three acceptors lose their disks. One of them has just learned the next topology, and has told nobody.
+    [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
+    public Task Topology_CanChange_AfterItsLatestHolderIsEmptied() => RunSeedsAsync(SeedRange.Of([9_410_659]));
+
     // No variable changes these seeds, so the check cannot be skipped.
     [Fact, Trait("Category", "Slow"), Trait("Category", "Seeds")]
     public async Task Seeds_ReachEveryRequiredState()

@@ -194,6 +194,11 @@ internal sealed class SimCluster : IDisposable
         });
     }
 
+    /// <summary>Returns the latest topology that a running silo could hand out. A later one may have been lost with the only disk that had it.</summary>
+    public Topology AskForTopology() =>
+        All.Where(static each => each.HoldsStore).Select(static each => each.Machine.Datacenter?.Uplink.Topology).OfType<Topology>()
+            .MaxBy(static each => each.Epoch) ?? Placement.Topology;
+
     /// <summary>Notes a topology that a datacenter has adopted.</summary>
     public void Observe(Topology topology)
     {

@@ -143,7 +143,7 @@ internal sealed class SimDatacenter
             return;
         }
 
-        if (WasEmptied && !HoldsStore && _cluster.Placement.Topology is var topology && topology.LastDatacenter.Value > _cluster.Faults.Datacenters
+        if (WasEmptied && !HoldsStore && _cluster.AskForTopology() is var topology && topology.LastDatacenter.Value > _cluster.Faults.Datacenters
             && topology.FindSilo(Id) is not null)
         {
             // An empty folder gets the present members from its seed, or from the operator.
