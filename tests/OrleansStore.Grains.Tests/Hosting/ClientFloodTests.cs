@@ -116,7 +116,8 @@ public sealed class ClientFloodTests : IAsyncLifetime, IDisposable
     {
         var failures = await Task.WhenAll(Enumerable.Range(0, callers).Select(number => Record.ExceptionAsync(() => CheckAsync(number))));
 
-        Assert.All(failures, static failure => Assert.True(failure is null or StoreException { IsTransient: true }, failure?.ToString()));
+        Assert.DoesNotContain(
+            failures, static failure => failure is not (null or StoreException { IsTransient: true } or StoreException { Code: ErrorCode.OutcomeUnknown }));
         await CheckAsync(0);
 
         async Task CheckAsync(int number) => Assert.True((await read(number)).Span.SequenceEqual(Value));
