@@ -148,7 +148,7 @@ public sealed class ScanRequest
     /// <summary>Returns the start of a page that begins with a key in the range, or with the whole group of that key.</summary>
     internal ReadOnlyMemory<byte> StartOf(ReadOnlyMemory<byte> key) => GroupOf(key) is { IsEmpty: false } group ? group : key;
 
-    /// <summary>Returns the same request for a page of at most some bytes.</summary>
+    /// <summary>Returns the same request with a <see cref="MaxBytes"/> of at most <paramref name="bytes"/>.</summary>
     internal ScanRequest CutTo(long bytes) => bytes >= MaxBytes ? this : With(Consistency, Moment, (Start, End), (int)bytes);
 
     private ScanRequest With(

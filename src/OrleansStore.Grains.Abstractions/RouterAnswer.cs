@@ -42,7 +42,7 @@ public sealed class RouterAnswer<T>
     [Id(6)]
     public ErrorCode? TransientError { get; init; }
 
-    /// <summary>Runs when Orleans has written the response to a connection.</summary>
+    /// <summary>Runs when Orleans serializes the response into the buffer of a connection.</summary>
     [field: NonSerialized]
     internal Action? OnSent { get; set; }
 

@@ -36,7 +36,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     public Task JoiningSilo_IsNotDestroyed_WhileAnotherLossIsUnrepaired() => RunSeedsAsync(SeedRange.Of([9_408_318]));
 
-    // Two of three acceptors lose their disks. One of them has just learned the next topology, and has told nobody.
+    // Two of three acceptors lose their disks. One of them has just stored the next topology, and has not sent it to the other silos yet.
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     public Task Topology_CanChange_AfterItsLatestHolderIsEmptied() => RunSeedsAsync(SeedRange.Of([9_410_659]));
 

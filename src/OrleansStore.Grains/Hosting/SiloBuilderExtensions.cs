@@ -33,6 +33,7 @@ public static class SiloBuilderExtensions
     /// <para>The store starts once the silo is active. It stops before the grains do, after it has transferred leadership and finished its requests.
     /// If the store cannot start, the silo does not start. All mistakes in the options are then reported in one <see cref="ArgumentException"/>.</para>
     /// <para>Other silos of the cluster need not call this method. The grains of the store are placed only on silos that do.</para>
+    /// <para>To limit the memory that clients take, it serves the gateway port with Kestrel's sockets, unless the silo has its own transport.</para>
     /// </remarks>
     /// <param name="silo">The silo.</param>
     /// <param name="configure">Sets the options.</param>

@@ -3,7 +3,7 @@ namespace OrleansStore.Grains.Routing;
 /// <summary>Counts the bytes of the responses that wait in Orleans' queues for each cluster client. Safe for concurrent use.</summary>
 /// <remarks>
 /// Orleans drops expired responses without notice. But a client's queue is in order, so a response that is sent shows that all earlier ones have left it.
-/// Only the responses keep a backlog alive, so that of a client that never returns ends with a garbage collection.
+/// Only the responses refer to a backlog. If a client never returns, its backlog is therefore collected together with them.
 /// </remarks>
 internal sealed class ClientBacklogs(Func<long> readCapacity)
 {
@@ -13,7 +13,7 @@ internal sealed class ClientBacklogs(Func<long> readCapacity)
     /// <summary>Adds a response if the client's backlog is empty or less than the free capacity. A slow client thus leaves half to the others.</summary>
     /// <param name="client">The client.</param>
     /// <param name="bytes">The size of the response.</param>
-    /// <param name="onSent">Must be called when the response is sent, or the refusal that replaces it.</param>
+    /// <param name="onSent">Call this when the response, or the refusal that replaces it, is sent.</param>
     public bool TryAdd(GrainId client, long bytes, out Action onSent)
     {
         lock (_gate)

@@ -107,7 +107,8 @@ internal sealed class LogOnlyMembers(
         }
     }
 
-    /// <summary>A snapshot gives the witness all records, so it needs a release. The group may fall asleep before the transfer is reported.</summary>
+    /// <summary>Schedules a release if a snapshot is sent to the witness, which can drop the records of that snapshot only after one.</summary>
+    /// <remarks>The end of the transfer would be too late, because the group can hibernate before the leader learns of it.</remarks>
     public void OnTransferBegan(ReplicaId member) => _releaseAt = member == Listed.Witness ? applied.Index : _releaseAt;
 
     public void OnTransferEnded(ReplicaId member) => _refills.Find(refill => refill.Member == member)?.SentIn = Term.None;
