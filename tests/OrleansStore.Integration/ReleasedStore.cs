@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 
 namespace OrleansStore.Integration;
@@ -35,10 +36,15 @@ internal sealed class ReleasedStore : IDisposable
 
     public string Embedded => $"--peer-port {_port + 10}";
 
+    public Uri Endpoint => new($"http://127.0.0.1:{_port}");
+
     public string Data => _folder.Child("data");
 
     /// <summary>The number of silos that must become ready, over all datacenters.</summary>
     public int Silos { get; set; } = Cluster.Size;
+
+    /// <summary>The value of <c>--buckets</c> for a new store.</summary>
+    public string Buckets { get; init; } = "4";
 
     public void Dispose() => _folder.Dispose();
 
@@ -79,12 +85,10 @@ internal sealed class ReleasedStore : IDisposable
         "env",
         [$"OSTORE_TOKEN={_rootToken}", Python, Path.Combine(ReleasedData.Folder, script), "check", $"{_port}", PathOf(facts), .. options]);
 
-    private string PathOf(string name) => ReleasedData.PathOf(_release, name);
-
-    private Task RestoreAsync(string flags, string request, Func<StoreClient, Task> check)
+    public Task RestoreAsync(string flags, string request, Func<StoreClient, Task> check)
     {
         ReleasedData.Unpack(PathOf($"backups-{_release}.tgz"), _folder.Child("targets"));
-        return ServeAsync($"{flags} --buckets 4", async client =>
+        return ServeAsync($"{flags} --buckets {Buckets}", async client =>
         {
             var operation = await client.SendAsync("POST", "/v1/restores", request);
             Assert.True(operation.Status == HttpStatusCode.Accepted, operation.ToString());
@@ -94,4 +98,20 @@ internal sealed class ReleasedStore : IDisposable
             await check(client);
         });
     }
+
+    /// <summary>Imports the release's export into a new store.</summary>
+    public Task ImportAsync(string flags, Func<StoreClient, Task> check) => ServeAsync($"{flags} --buckets {Buckets}", async client =>
+    {
+        await using (var packed = new GZipStream(File.OpenRead(PathOf($"data-{_release}.ndjson.gz")), CompressionMode.Decompress))
+        await using (var file = File.Create(_folder.Child("export.ndjson")))
+        {
+            await packed.CopyToAsync(file);
+        }
+
+        var ostore = SiloBinary.Of("client/OrleansStore.Cli", "ostore");
+        await ProgramRun.SucceedAsync(_folder.Path, "dotnet", ostore, "import", "export.ndjson", "--endpoints", $"{Endpoint}", "--timeout", "60s");
+        await check(client);
+    });
+
+    private string PathOf(string name) => ReleasedData.PathOf(_release, name);
 }
