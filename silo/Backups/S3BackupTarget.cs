@@ -7,6 +7,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using OrleansStore.Archive.Targets;
 using OrleansStore.Client.Connections;
+using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Silo.Backups;
 
@@ -23,9 +24,8 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
     public TimeSpan StallTimeout => TimeSpan.FromSeconds(3);
 
     /// <summary>Returns the settings of a client.</summary>
-    /// <param name="endpoint">The address of a compatible service; null for Amazon S3, whose region the SDK finds by itself.</param>
-    /// <param name="region">The region in the signatures for such a service.</param>
-    public static AmazonS3Config Configure(Uri? endpoint, string? region)
+    /// <param name="endpoint">The address of a compatible service; null for Amazon S3.</param>
+    public static AmazonS3Config Configure(Uri? endpoint)
     {
         // Many compatible services refuse the SDK's optional checksums. Each object is read back and compared instead.
         var config = new AmazonS3Config
@@ -39,6 +39,8 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         };
         if (endpoint is not null)
         {
+            // With an address, the SDK no longer looks for the region. That of the machine says nothing about another service.
+            var region = FallbackRegionFactory.GetRegionEndpoint(includeInstanceMetadata: false)?.SystemName;
             (config.ServiceURL, config.ForcePathStyle, config.AuthenticationRegion) = (endpoint.AbsoluteUri, true, region ?? "us-east-1");
         }
 
@@ -105,8 +107,25 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         await ListPagesAsync(prefix, "/", cancellationToken).SelectMany(page => page.CommonPrefixes ?? [])
             .Select(folder => folder[prefix.Length..^1]).ToListAsync(cancellationToken);
 
-    public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
-        CallAsync(client => client.DeleteObjectAsync(bucket, prefix + name, cancellationToken), cancellationToken);
+    public Task DeleteAsync(string name, CancellationToken cancellationToken) => CallAsync(
+        async client =>
+        {
+            try
+            {
+                return await client.DeleteObjectAsync(bucket, prefix + name, cancellationToken);
+            }
+            catch (AmazonS3Exception missing) when (missing is { StatusCode: HttpStatusCode.NotFound, ErrorCode: not "NoSuchBucket" })
+            {
+                // Amazon reports success if the object does not exist, but Google does not.
+                return null;
+            }
+        },
+        cancellationToken);
+
+    // S3 has no error for a full bucket. Ceph and MinIO name the quota in the code, Garage in the message, and Backblaze calls it a cap.
+    private static bool IsFull(Exception failure) => failure is AmazonServiceException error && (error.StatusCode == HttpStatusCode.InsufficientStorage
+        || (error.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden
+            && ((string[])["quota", "storage cap"]).Any(word => $"{error.ErrorCode} {error.Message}".Contains(word, StringComparison.OrdinalIgnoreCase))));
 
     // Status 400 also stands for a body that broke off, and for a token that the SDK is about to renew. A request that was long on its way gets 403.
     private static bool IsRefusal(Exception failure) => failure is AmazonServiceException
@@ -135,10 +154,10 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         request.BucketName = bucket;
         var page = await CallAsync(client => client.ListObjectsV2Async(request, cancellationToken), cancellationToken);
 
-        // Pruning deletes what a list does not show to be needed, so a list must never end early.
-        return page.IsTruncated != true ? (page, null)
+        // Pruning deletes what a list does not show to be needed, so a list must never end early. The SDK takes any other body for an empty page.
+        return page.IsTruncated == false ? (page, null)
             : page.NextContinuationToken is { Length: > 0 } next ? (page, next)
-            : throw new IOException("The service returned a part of a list without a continuation token.");
+            : throw new IOException("The service returned neither the end of the list nor a continuation token.");
     }
 
     private async Task<T> CallAsync<T>(Func<IAmazonS3, Task<T>> call, CancellationToken cancellationToken)
@@ -151,7 +170,9 @@ internal sealed class S3BackupTarget(string bucket, string prefix, Func<IAmazonS
         {
             // The SDK's sources of credentials and its parsers throw many types of exceptions.
             cancellationToken.ThrowIfCancellationRequested();
-            throw IsRefusal(failure) ? new TargetRefusedException(failure.Message, failure) : new IOException(failure.Message, failure);
+            throw IsFull(failure) ? new DiskFullException(failure.Message, failure)
+                : IsRefusal(failure) ? new TargetRefusedException(failure.Message, failure)
+                : new IOException(failure.Message, failure);
         }
     }
 

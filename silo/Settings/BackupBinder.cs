@@ -67,9 +67,8 @@ internal static partial class BackupBinder
             return null;
         }
 
-        var region = Environment.GetEnvironmentVariable("AWS_REGION") is { Length: > 0 } set ? set : null;
         var prefix = match.Groups["prefix"].Value is ['/', .. var rest] ? $"{rest}/" : string.Empty;
-        return new S3BackupTarget(match.Groups["bucket"].Value, prefix, () => new AmazonS3Client(S3BackupTarget.Configure(endpoint, region)));
+        return new S3BackupTarget(match.Groups["bucket"].Value, prefix, () => new AmazonS3Client(S3BackupTarget.Configure(endpoint)));
     }
 
     private static MasterKeys? ReadKeys(RawSettings raw, string path)

@@ -18,6 +18,9 @@ internal enum TargetFault
 
     /// <summary>It is refused, as the read of an archived object is.</summary>
     Refusal,
+
+    /// <summary>A read or a list seems to succeed, but its answer has no content.</summary>
+    EmptyAnswer,
 }
 
 /// <summary>Serves the objects of a target in memory as S3 would: with pages of 1,000 names, and with faults of single requests.</summary>
@@ -83,6 +86,12 @@ internal sealed class RemoteBackupTarget(MemoryBackupTarget objects) : IProgress
             TargetFault.Hang => new TaskCompletionSource<T>().Task.WaitAsync(cancellationToken),
             _ => serve(),
         });
-        return fault == TargetFault.BrokenAnswer ? throw new IOException("The response ended prematurely.") : result;
+        return (fault, result) switch
+        {
+            (TargetFault.BrokenAnswer, _) => throw new IOException("The response ended prematurely."),
+            (TargetFault.EmptyAnswer, int) => (T)(object)0,
+            (TargetFault.EmptyAnswer, List<string>) => (T)(object)new List<string>(),
+            _ => result,
+        };
     }
 }

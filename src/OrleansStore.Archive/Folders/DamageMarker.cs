@@ -38,9 +38,10 @@ internal sealed record DamageMarker(string Message, BackupId? Run)
         {
             return await folder.ReadTextAsync($"{Area.Damaged}/{id}", cancellationToken) is { } text ? Parse(text) : null;
         }
-        catch (StoreException unreadable) when (unreadable.Code == ErrorCode.BackupDamaged)
+        catch (StoreException unreadable) when (StoreFolder.IsUnusable(unreadable))
         {
-            return new DamageMarker(unreadable.Message, Run: null);
+            // A service can also refuse the read of an object that does not exist.
+            return (await folder.ListIdsAsync(Area.Damaged, cancellationToken)).Contains(id) ? new DamageMarker(unreadable.Message, Run: null) : null;
         }
     }
 

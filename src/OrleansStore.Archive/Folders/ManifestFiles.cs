@@ -16,7 +16,7 @@ internal static class ManifestFiles
     private const int MaxSearched = 16;
 
     /// <summary>Whether an error concerns one backup, and not the target as a whole.</summary>
-    public static bool IsUnreadable(StoreException failure) => failure.Code is ErrorCode.NotFound or ErrorCode.BackupDamaged or ErrorCode.BadRequest;
+    public static bool IsUnreadable(StoreException failure) => failure.Code is ErrorCode.NotFound or ErrorCode.BadRequest || StoreFolder.IsUnusable(failure);
 
     public static StoreException NotFound(BackupId id, string location) =>
         new(ErrorCode.NotFound, $"There is no backup {id} in {location}. 'ostore backup list' shows the backups.");
@@ -78,7 +78,10 @@ internal static class ManifestFiles
             : throw folder.Damage($"{Area.Manifests}/{id}", $"it is the manifest of backup {start.Summary.Id} of store {start.Summary.Store}");
     }
 
-    private static async Task<T> DecodeAsync<T>(
+    private static Task<T> DecodeAsync<T>(StoreFolder folder, BackupId id, int maxBytes, Func<Memory<byte>, T> decode, CancellationToken cancellationToken) =>
+        StoreFolder.ConfirmDamageAsync(() => DecodeOnceAsync(folder, id, maxBytes, decode, cancellationToken));
+
+    private static async Task<T> DecodeOnceAsync<T>(
         StoreFolder folder, BackupId id, int maxBytes, Func<Memory<byte>, T> decode, CancellationToken cancellationToken)
     {
         var name = $"{Area.Manifests}/{id}";

@@ -17,23 +17,8 @@ internal sealed class ObjectFiles(StoreFolder folder, ObjectCodec codec)
             && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? (run, number) : null;
 
     /// <summary>Reads the plain bytes of an object into a buffer of exactly their length.</summary>
-    public async Task ReadAsync(string area, ObjectReference reference, Memory<byte> plain, CancellationToken cancellationToken)
-    {
-        var name = NameOf(area, reference);
-        using var stored = await folder.ReadAsync(name, reference.StoredBytes + 1, cancellationToken) ?? throw folder.Damage(name, "it is missing");
-        if (stored.Length != reference.StoredBytes)
-        {
-            var found = stored.Length < reference.StoredBytes ? $"only {stored.Length}" : "more";
-            throw folder.Damage(name, $"it should have {reference.StoredBytes} bytes, but has {found}");
-        }
-
-        if (Castagnoli.Append(0, stored.Span) != reference.Checksum
-            || !codec.TryDecode(stored.Memory, associatedData: [], plain.Span)
-            || codec.Hash(plain.Span) != reference.Hash)
-        {
-            throw folder.Damage(name, "its bytes were altered");
-        }
-    }
+    public Task ReadAsync(string area, ObjectReference reference, Memory<byte> plain, CancellationToken cancellationToken) =>
+        StoreFolder.ConfirmDamageAsync(() => ReadOnceAsync(area, reference, plain, cancellationToken));
 
     /// <summary>Reads an object only to check it.</summary>
     public async Task CheckAsync(string area, ObjectReference reference, CancellationToken cancellationToken)
@@ -64,5 +49,25 @@ internal sealed class ObjectFiles(StoreFolder folder, ObjectCodec codec)
         return index + 1 == chunks.Count || records[^1].Record.Key < chunks[index + 1].GetFirstKey()
             ? records
             : throw folder.Damage(NameOf(Area.Chunks, chunks[index].Object), "its keys overlap those of the next chunk");
+    }
+
+    private async Task<bool> ReadOnceAsync(string area, ObjectReference reference, Memory<byte> plain, CancellationToken cancellationToken)
+    {
+        var name = NameOf(area, reference);
+        using var stored = await folder.ReadAsync(name, reference.StoredBytes + 1, cancellationToken) ?? throw folder.Damage(name, "it is missing");
+        if (stored.Length != reference.StoredBytes)
+        {
+            var found = stored.Length < reference.StoredBytes ? $"only {stored.Length}" : "more";
+            throw folder.Damage(name, $"it should have {reference.StoredBytes} bytes, but has {found}");
+        }
+
+        if (Castagnoli.Append(0, stored.Span) != reference.Checksum
+            || !codec.TryDecode(stored.Memory, associatedData: [], plain.Span)
+            || codec.Hash(plain.Span) != reference.Hash)
+        {
+            throw folder.Damage(name, "its bytes were altered");
+        }
+
+        return true;
     }
 }

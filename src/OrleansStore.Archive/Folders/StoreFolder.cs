@@ -30,6 +30,22 @@ internal sealed class StoreFolder(TargetCalls calls, StoreId store, MasterKeys? 
     /// <summary>The memory of this process, which limits the manifests that it reads and writes.</summary>
     public long MemoryBytes { get; init; } = MemoryPlan.OfProcess(configuredBytes: null).LimitBytes;
 
+    /// <summary>Returns whether an error means that one object is damaged or unreadable, while the target works.</summary>
+    public static bool IsUnusable(StoreException failure) => failure.Code == ErrorCode.BackupDamaged || failure.InnerException is UnreadableObjectException;
+
+    /// <summary>Repeats a read that finds damage, because a single wrong answer of a service proves nothing about the stored bytes.</summary>
+    public static async Task<T> ConfirmDamageAsync<T>(Func<Task<T>> read)
+    {
+        try
+        {
+            return await read();
+        }
+        catch (StoreException suspected) when (suspected.Code == ErrorCode.BackupDamaged)
+        {
+            return await read();
+        }
+    }
+
     /// <summary>Returns the folders of all stores in a target.</summary>
     public static async Task<IReadOnlyList<StoreFolder>> ListAllAsync(TargetCalls calls, MasterKeys? keys, CancellationToken cancellationToken)
     {
@@ -83,7 +99,7 @@ internal sealed class StoreFolder(TargetCalls calls, StoreId store, MasterKeys? 
         WriteAsync(name, Encoding.UTF8.GetBytes(text + "\n"), cancellationToken);
 
     /// <summary>Reads at most <paramref name="maxBytes"/> from the start of an object. The caller owns the result, which is null if there is none.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.BackupDamaged"/>: the target works, but does not return this object.</exception>
+    /// <exception cref="StoreException">It has an <see cref="UnreadableObjectException"/> if the target fails only for this object.</exception>
     public async Task<PooledBytes?> ReadAsync(string name, int maxBytes, CancellationToken cancellationToken)
     {
         try
@@ -95,7 +111,11 @@ internal sealed class StoreFolder(TargetCalls calls, StoreId store, MasterKeys? 
             // An archive class or the permissions of one file look like a failure of the whole target, until another read works.
             if (await AnswersAsync(cancellationToken))
             {
-                throw Damage(name, $"it cannot be read ({cause.Message.TrimEnd('.')})", failure);
+                throw new StoreException(
+                    ErrorCode.Unavailable,
+                    $"The object {_prefix}{name} in {Location} cannot be read: {cause.Message.TrimEnd('.')}. Retrieve it or allow the read, and try again.",
+                    isTransient: true,
+                    new UnreadableObjectException(cause));
             }
 
             throw;
@@ -116,7 +136,7 @@ internal sealed class StoreFolder(TargetCalls calls, StoreId store, MasterKeys? 
             using var start = await ReadAsync(name, 1, cancellationToken);
             return start is not null;
         }
-        catch (StoreException unreadable) when (unreadable.Code == ErrorCode.BackupDamaged)
+        catch (StoreException unreadable) when (unreadable.InnerException is UnreadableObjectException)
         {
             return true;
         }

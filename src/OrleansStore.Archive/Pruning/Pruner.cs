@@ -38,10 +38,11 @@ internal sealed class Pruner(StoreFolder folder, LockedStep locked)
         var damaged = listing.Damage.Keys.ToList();
         var intact = regular.Except(damaged).ToList();
 
-        // A backup that lacks data never takes the place of one that has them.
+        // A backup that lacks data never takes the place of one that has them. It keeps its own place too, because its other data can be restored.
         List<BackupId> flawed = [.. damaged, .. intact.Where(id => listing.Summaries.GetValueOrDefault(id) is not { IsPartial: false })];
         var selective = intact.Where(id => listing.Summaries.GetValueOrDefault(id)?.Excluded is not null);
-        List<BackupId>[] lacking = [damaged, flawed, [.. flawed, .. selective], [.. flawed, .. listing.Damage.Values.SelectMany(static affected => affected)]];
+        List<BackupId>[] lacking =
+            [[], damaged, flawed, [.. flawed, .. selective], [.. flawed, .. listing.Damage.Values.SelectMany(static affected => affected)]];
         List<BackupId> doomed =
         [
             .. regular.Except(listing.Needed).Except(intact.Intersect(verified).TakeLast(1))

@@ -156,7 +156,7 @@ internal static class BackupCatalog
             var verified = await folder.ReadTextAsync($"{Area.Verified}/{backup.Id}", cancellationToken);
             return backup with { Verified = WallTime.TryParse(verified ?? "", out var time) ? time : null };
         }
-        catch (StoreException unreadable) when (unreadable.Code == ErrorCode.BackupDamaged)
+        catch (StoreException unreadable) when (StoreFolder.IsUnusable(unreadable))
         {
             // Only the time of the verification is lost.
             return backup;

@@ -33,7 +33,7 @@ internal sealed class TargetCalls(IBackupTarget target, TimeProvider time, TimeS
 
     public IBackupTarget Target => target;
 
-    /// <summary>Whether an object counts as damaged if only its reads keep failing. Set it if the store can write the object again.</summary>
+    /// <summary>Whether an object counts as unreadable if only its reads keep failing. Set it if the store can write the object again.</summary>
     public bool GivesUpObjects { get; init; }
 
     /// <summary>The latest failure of a call that is being repeated; null if there is no such call.</summary>

@@ -85,7 +85,7 @@ internal sealed class BackupWriter
         var writer = new BackupWriter(folder, id, options, codec, parent, unfinished);
         if (writer._lost.Count is > 0 and var lost)
         {
-            writer.AddNote($"Backup {existing[^1]} is damaged: {lost} of its objects are lost. This backup does not depend on them.");
+            writer.AddNote($"Backup {existing[^1]} is not usable as a whole: {lost} of its objects are lost or unreadable. This backup does not need them.");
         }
 
         if (obstacle is not null)
@@ -205,7 +205,7 @@ internal sealed class BackupWriter
             await RequireObjectsAsync(cancellationToken);
             manifest = await _folder.ReadBackAsync(Id, stored.Length, _uploader.Codec, cancellationToken);
         }
-        catch (StoreException failure) when (failure.Code is ErrorCode.LockLost or ErrorCode.BackupDamaged)
+        catch (StoreException failure) when (failure.Code == ErrorCode.LockLost || StoreFolder.IsUnusable(failure))
         {
             // The objects stay, because the later run may have seen this manifest and reused them.
             await _folder.DeleteAsync(name, cancellationToken);
@@ -325,7 +325,7 @@ internal sealed class BackupWriter
         {
             return await _uploader.Files.ReadChunkAsync(chunks[index], new byte[chunks[index].Object.Bytes], cancellationToken);
         }
-        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
+        catch (StoreException damage) when (StoreFolder.IsUnusable(damage))
         {
             // A whole copy does not need the chunk. Its blobs are copied again, which also gives the new chunk another hash.
             return [];

@@ -29,6 +29,11 @@ internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck? Check)
             return (null, "the key has changed.");
         }
 
+        if (options.Unreadable?.Sequence >= parent.Summary.Base.Sequence)
+        {
+            return (null, "an object of an earlier one could not be read.");
+        }
+
         // Verification stops at the first damage, so any object since the last full backup may be affected.
         var marked = (await folder.ListIdsAsync(Area.Damaged, cancellationToken)).FindAll(id => id.Sequence >= parent.Summary.Base.Sequence);
         foreach (var damaged in marked)
@@ -50,11 +55,11 @@ internal sealed record ParentBackup(BackupManifest Manifest, ParentCheck? Check)
             : ParentCheck.RunAsync(folder, parent, codec, options.CheckedBytes ?? RunOptions.MaxCheckedBytes, cancellationToken));
 
         // A runner that has lost its lock may find that the backup was pruned meanwhile.
-        if (check.Lost.Count > 0 && await folder.ExistsAsync($"{Area.Manifests}/{newest}", cancellationToken))
+        if (check.Damage is { } damage && await folder.ExistsAsync($"{Area.Manifests}/{newest}", cancellationToken))
         {
-            await BackupCatalog.RecordDamageAsync(folder, newest, check.Describe(), cancellationToken);
+            await BackupCatalog.RecordDamageAsync(folder, newest, damage, cancellationToken);
         }
 
-        return check.MayHaveMissedDamage ? (null, (check.Lost.Count > 0 ? check : earlier!).Describe().Message) : (new ParentBackup(parent, check), null);
+        return check.MayHaveMissedDamage ? (null, (check.Lost.Count > 0 ? check : earlier!).Describe()) : (new ParentBackup(parent, check), null);
     }
 }

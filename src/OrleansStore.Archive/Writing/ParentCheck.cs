@@ -13,10 +13,22 @@ internal sealed class ParentCheck
 
     private readonly ObjectFiles _files;
     private readonly SortedSet<string> _keyspaces = new(StringComparer.Ordinal);
-    private (string Area, ObjectReference Object)? _oldestLost;
+    private readonly NumberSet<BackupId> _damaged = new();
+    private (string Area, ObjectReference Object)? _oldestDamaged;
     private int _failedReads;
 
     private ParentCheck(ObjectFiles files, BackupId backup) => (_files, Backup) = (files, backup);
+
+    private enum Condition
+    {
+        /// <summary>Nothing is known against the object.</summary>
+        Usable,
+
+        /// <summary>The list lacks it. Only a read proves that it is missing.</summary>
+        Unlisted,
+        Unreadable,
+        Damaged,
+    }
 
     /// <summary>The backup that was checked.</summary>
     public BackupId Backup { get; }
@@ -29,6 +41,15 @@ internal sealed class ParentCheck
 
     /// <summary>Whether an object is altered and others were not read, so that none can be trusted.</summary>
     public bool MayHaveMissedDamage { get; private set; }
+
+    /// <summary>The marker for the backup; null unless an object is proven to be missing or altered.</summary>
+    public DamageMarker? Damage => _oldestDamaged is not var (area, oldest) ? null : new(
+        $"{_damaged.Count} objects of backup {Backup} are missing or altered. All backups since the run of {ObjectFiles.NameOf(area, oldest)} are affected.",
+        oldest.Run)
+    {
+        IsRewritten = !MayHaveMissedDamage,
+        Keyspaces = [.. _keyspaces],
+    };
 
     public static async Task<ParentCheck> RunAsync(
         StoreFolder folder, BackupManifest parent, ObjectCodec codec, long maxReadBytes, CancellationToken cancellationToken)
@@ -51,7 +72,7 @@ internal sealed class ParentCheck
         var seed = new SplitMix64(parent.Summary.Id.Sequence).NextUInt64();
         var check = new ParentCheck(new ObjectFiles(folder, codec), parent.Summary.Id);
         var rules = new Rules(
-            (area, each) => present.Contains((area, each.Run), each.Number),
+            (area, each) => present.Contains((area, each.Run), each.Number) ? Condition.Usable : Condition.Unlisted,
             each => new SplitMix64(seed ^ ((ulong)each.Number << 32) ^ each.Checksum).NextUInt64() % stride == 0,
             ReadsAll: stride == 1);
         await check.AddAsync(parent, static _ => true, rules, cancellationToken);
@@ -65,20 +86,17 @@ internal sealed class ParentCheck
         await check.AddAsync(
             later,
             chunk => chunk.Object.Run.Sequence > Backup.Sequence || AffectedChunks.Contains(chunk.Object),
-            new Rules((_, each) => !Lost.Contains(each.Run, each.Number), static _ => false, ReadsAll: true),
+            new Rules(Recall, static _ => false, ReadsAll: true),
             cancellationToken);
         check.MayHaveMissedDamage |= MayHaveMissedDamage;
         return check;
+
+        Condition Recall(string area, ObjectReference each) =>
+            _damaged.Contains(each.Run, each.Number) ? Condition.Damaged : Lost.Contains(each.Run, each.Number) ? Condition.Unreadable : Condition.Usable;
     }
 
-    /// <summary>Returns the marker for the backup. Some object must be lost.</summary>
-    public DamageMarker Describe()
-    {
-        var (area, oldest) = _oldestLost!.Value;
-        var message = $"{Lost.Count} objects of backup {Backup} are missing, altered or unreadable. "
-            + $"All backups since the run of {ObjectFiles.NameOf(area, oldest)} are affected.";
-        return new DamageMarker(message, oldest.Run) { IsRewritten = !MayHaveMissedDamage, Keyspaces = [.. _keyspaces] };
-    }
+    /// <summary>Describes the lost objects for the operator.</summary>
+    public string Describe() => Damage?.Message ?? $"{Lost.Count} objects of backup {Backup} cannot be read.";
 
     private static IEnumerable<ChunkReference> ChunksOf(BackupKeyspace keyspace) => keyspace.Buckets.SelectMany(static bucket => bucket.AllChunks);
 
@@ -89,27 +107,37 @@ internal sealed class ParentCheck
         {
             foreach (var ((keyspace, chunk), lost) in batch.Zip(await Task.WhenAll(batch.Select(each => FindLostAsync(each.Chunk, rules, cancellationToken)))))
             {
-                foreach (var each in lost)
+                foreach (var (each, condition) in lost)
                 {
                     Lost.Add(each.Run, each.Number);
                     AffectedChunks.Add(chunk.Object);
-                    _keyspaces.Add(keyspace);
-                    _oldestLost = _oldestLost?.Object.Run.Sequence <= each.Run.Sequence ? _oldestLost : (each == chunk.Object ? Area.Chunks : Area.Blobs, each);
+                    if (condition == Condition.Damaged)
+                    {
+                        AddDamage(keyspace, each == chunk.Object ? Area.Chunks : Area.Blobs, each);
+                    }
                 }
             }
         }
     }
 
-    private async Task<List<ObjectReference>> FindLostAsync(ChunkReference chunk, Rules rules, CancellationToken cancellationToken)
+    private void AddDamage(string keyspace, string area, ObjectReference damaged)
+    {
+        _damaged.Add(damaged.Run, damaged.Number);
+        _keyspaces.Add(keyspace);
+        _oldestDamaged = _oldestDamaged?.Object.Run.Sequence <= damaged.Run.Sequence ? _oldestDamaged : (area, damaged);
+    }
+
+    private async Task<List<(ObjectReference, Condition)>> FindLostAsync(ChunkReference chunk, Rules rules, CancellationToken cancellationToken)
     {
         List<ObjectReference> blobs = [];
-        var isIntact = await IsIntactAsync(Area.Chunks, chunk.Object, rules, mustRead: chunk.Blobs.Count > 0, ListBlobsAsync);
-        List<ObjectReference> lost = isIntact ? [] : [chunk.Object];
+        var own = await ExamineAsync(Area.Chunks, chunk.Object, rules, mustRead: chunk.Blobs.Count > 0, ListBlobsAsync);
+        List<(ObjectReference, Condition)> lost = own == Condition.Usable ? [] : [(chunk.Object, own)];
         foreach (var blob in blobs)
         {
-            if (!await IsIntactAsync(Area.Blobs, blob, rules, mustRead: false, () => _files.CheckAsync(Area.Blobs, blob, cancellationToken)))
+            var condition = await ExamineAsync(Area.Blobs, blob, rules, mustRead: false, () => _files.CheckAsync(Area.Blobs, blob, cancellationToken));
+            if (condition != Condition.Usable)
             {
-                lost.Add(blob);
+                lost.Add((blob, condition));
             }
         }
 
@@ -122,29 +150,34 @@ internal sealed class ParentCheck
         }
     }
 
-    private async Task<bool> IsIntactAsync(string area, ObjectReference reference, Rules rules, bool mustRead, Func<Task> read)
+    private async Task<Condition> ExamineAsync(string area, ObjectReference reference, Rules rules, bool mustRead, Func<Task> read)
     {
-        if (!rules.IsPresent(area, reference))
+        var known = rules.Known(area, reference);
+
+        // Once no object is reused, further reads would only cost time, and each unreadable object can take a minute.
+        if (known is Condition.Unreadable or Condition.Damaged || MayHaveMissedDamage
+            || !(known == Condition.Unlisted || mustRead || rules.IsSampled(reference)))
         {
-            return false;
+            return known;
         }
 
         try
         {
-            // Once no object is reused, further reads would only cost time, and each unreadable object can take a minute.
-            await (!MayHaveMissedDamage && (mustRead || rules.IsSampled(reference)) ? read() : Task.CompletedTask);
-            return true;
+            await read();
+            return Condition.Usable;
         }
-        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
+        catch (StoreException failure) when (StoreFolder.IsUnusable(failure))
         {
-            if (!rules.ReadsAll || Interlocked.Increment(ref _failedReads) == MaxFailedReads)
+            // The list shows all objects that are missing, so one of them says nothing about those that are not read.
+            var isDamaged = failure.Code == ErrorCode.BackupDamaged;
+            if (!(isDamaged && known == Condition.Unlisted) && (!rules.ReadsAll || Interlocked.Increment(ref _failedReads) == MaxFailedReads))
             {
                 MayHaveMissedDamage = true;
             }
 
-            return false;
+            return isDamaged ? Condition.Damaged : Condition.Unreadable;
         }
     }
 
-    private sealed record Rules(Func<string, ObjectReference, bool> IsPresent, Func<ObjectReference, bool> IsSampled, bool ReadsAll);
+    private sealed record Rules(Func<string, ObjectReference, Condition> Known, Func<ObjectReference, bool> IsSampled, bool ReadsAll);
 }

@@ -17,6 +17,9 @@ internal sealed record RunOptions
     /// <summary>Whether it must not build on the previous backup.</summary>
     public bool IsFull { get; init; }
 
+    /// <summary>A backup that has an unreadable object. The run builds on no backup that may share that object.</summary>
+    public BackupId? Unreadable { get; init; }
+
     /// <summary>The result of a check that ran beside the backups and found lost objects. It replaces the run's own check.</summary>
     public ParentCheck? Finding { get; init; }
 

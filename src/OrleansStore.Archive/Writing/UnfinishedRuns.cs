@@ -62,7 +62,7 @@ internal sealed class UnfinishedRuns(StoreFolder folder, ObjectCodec codec, int 
         {
             return await TryReadAsync(name, UsualBytes, cancellationToken) ?? await TryReadAsync(name, ObjectReference.MaxStoredBytes + 1, cancellationToken);
         }
-        catch (StoreException unreadable) when (unreadable.Code == ErrorCode.BackupDamaged)
+        catch (StoreException unreadable) when (StoreFolder.IsUnusable(unreadable))
         {
             // The run writes its content again.
             return null;

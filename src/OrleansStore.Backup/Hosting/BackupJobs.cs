@@ -41,6 +41,7 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
             CheckedBytes = spec.IsFrequent ? null : _memory.ChooseCheckedBytes(),
             IsFull = spec.IsFull,
             Finding = _memory.Finding,
+            Unreadable = _memory.Unreadable,
             Newest = newest,
             HasLockAsync = newest is null ? null : held.IsStillHeldAsync,
             IsFrequent = spec.IsFrequent && held.IsHeld,
@@ -71,6 +72,8 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
         }
         catch (StoreException failure)
         {
+            // A layer reads the chunks of the previous backup, and the next run must not need them.
+            NoteIfUnreadable(failure, id);
             await CleanUpAsync(failure.Code == ErrorCode.DiskFull || id.IsRescue ? writer.AbandonAsync : writer.SuspendAsync, cancellationToken);
             throw;
         }
@@ -83,10 +86,18 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     public async Task VerifyAsync(BackupId id, CancellationToken cancellationToken)
     {
         (operation.Step, operation.Records) = ("verifying", 0);
-        var warning = await BackupCatalog.VerifyAsync(
-            service.ForReading(found, operation), id, service.Time, (done, total) => (operation.Records, operation.TotalRecords) = (done, total),
-            cancellationToken);
-        AddNotes(warning is null ? [] : [warning]);
+        try
+        {
+            var warning = await BackupCatalog.VerifyAsync(
+                service.ForReading(found, operation), id, service.Time, (done, total) => (operation.Records, operation.TotalRecords) = (done, total),
+                cancellationToken);
+            AddNotes(warning is null ? [] : [warning]);
+        }
+        catch (StoreException failure)
+        {
+            NoteIfUnreadable(failure, id);
+            throw;
+        }
     }
 
     /// <summary>Looks for lost objects of a backup, while other backups go on. The next one writes them again.</summary>
@@ -102,7 +113,7 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
         if (check.Lost.Count > 0 && await Folder.ExistsAsync($"{Area.Manifests}/{id}", cancellationToken))
         {
             _memory.Finding = check;
-            operation.AddNote(check.Describe().Message);
+            operation.AddNote(check.Describe());
         }
 
         return check.Lost.Count == 0;
@@ -126,6 +137,14 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     {
         operation.Step = "deleting";
         Report(await CreatePruner(every: null, trustsClock: false).DeleteAsync(id, cancellationToken), isDryRun: false);
+    }
+
+    private void NoteIfUnreadable(StoreException failure, BackupId backup)
+    {
+        if (failure.InnerException is UnreadableObjectException && found.Store == service.StoreId)
+        {
+            _memory.NoteUnreadable(backup);
+        }
     }
 
     private void RequireRightClock()

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Writing;
@@ -14,6 +15,7 @@ internal sealed class TargetMemory(TimeProvider time)
     private long _checkedAt = Never;
     private BackupManifest? _committed;
     private ParentCheck? _finding;
+    private StrongBox<BackupId>? _unreadable;
 
     public SummaryCache Summaries { get; } = new();
 
@@ -23,6 +25,12 @@ internal sealed class TargetMemory(TimeProvider time)
         get => Volatile.Read(ref _finding);
         set => Volatile.Write(ref _finding, value);
     }
+
+    /// <inheritdoc cref="RunOptions.Unreadable"/>
+    public BackupId? Unreadable => Volatile.Read(ref _unreadable)?.Value;
+
+    public void NoteUnreadable(BackupId backup) =>
+        Volatile.Write(ref _unreadable, new(Unreadable is { } known && known.Sequence > backup.Sequence ? known : backup));
 
     /// <summary>Returns <see cref="RunOptions.CheckedBytes"/>. The runs of an hour together read about one full sample.</summary>
     public long ChooseCheckedBytes()

@@ -144,8 +144,8 @@ internal sealed class BackupTimeline
         }
         catch (StoreException failure) when (ManifestFiles.IsUnreadable(failure))
         {
-            // Without its key a backup cannot be probed, but may be intact.
-            return failure.Code == ErrorCode.BadRequest ? null : DamageMarker.Of(failure, keyspace);
+            // A backup that cannot be probed, for lack of its key or of a permission, may be intact.
+            return failure.Code is ErrorCode.BadRequest or ErrorCode.Unavailable ? null : DamageMarker.Of(failure, keyspace);
         }
     }
 }

@@ -51,7 +51,7 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
         {
             return (await ReadAsync(folder, cancellationToken)).Schedule;
         }
-        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
+        catch (StoreException damage) when (StoreFolder.IsUnusable(damage))
         {
             return null;
         }

@@ -73,7 +73,77 @@ public sealed class UnreliableTargetTests : IDisposable
 
         _store.Restore(new RestoreSpec(Backups()[^1]) { Keyspace = "default", As = "copy" });
         Assert.Equal(ClusterCalls.RandomBytes(10_000), _store.Read(1, "file", "copy"));
-        Assert.Contains(_scene.Target.Names(), static name => name.Contains("/damaged/", StringComparison.Ordinal));
+        AssertNothingIsMarked();
+    }
+
+    [Fact]
+    public void BackupWithAnArchivedBlock_KeepsItsPlace_AndIsWholeAfterTheRetrieval()
+    {
+        Start(schedules: false);
+        _store.TakeBackup();
+        var daily = BackUpOnTheNextDay();
+        _scene.Remote.Fault = RefuseReadsOf(_scene.Target.Names().Single(static name => name.Contains("/blobs/", StringComparison.Ordinal)));
+        BackUpOnTheNextDay();
+        BackUpOnTheNextDay();
+
+        _store.Perform(Pruning("24h,14d,8w"));
+
+        AssertNothingIsMarked();
+        _scene.Remote.Fault = static (_, _) => TargetFault.None;
+        _store.Perform(new VerifyBackupRequest(daily, null));
+    }
+
+    [Fact]
+    public void DamagedBackup_StaysAsTheOnlyOneOfItsDay()
+    {
+        Start(schedules: false);
+        var damaged = _store.TakeBackup();
+        Assert.True(_scene.Target.Objects.Remove(_scene.Target.Names().Single(static name => name.Contains("/blobs/", StringComparison.Ordinal))));
+        BackUpOnTheNextDay();
+        BackUpOnTheNextDay();
+
+        _store.Perform(Pruning("24h,14d,8w"));
+
+        Assert.NotNull(_store.Execute(1, new GetBackupRequest(damaged, null)).Backup.Damage);
+    }
+
+    [Theory, InlineData("chunks"), InlineData("blobs")]
+    public void RefusedRead_FailsAVerificationAndARestore_ButMarksAndSkipsNothing(string area)
+    {
+        Start(schedules: false);
+        var id = _store.TakeBackup();
+        _scene.Remote.Fault = RefuseReadsOf(_scene.Target.Names().First(name => name.Split('/')[1] == area));
+
+        Assert.Equal(ErrorCode.Unavailable, Assert.Throws<StoreException>(() => _store.Perform(new VerifyBackupRequest(id, null))).Code);
+        Assert.Equal(ErrorCode.Unavailable, _store.Refuse(new RestoreSpec(id) { Keyspace = "default", As = "copy", SkipsDamaged = true }).Code);
+
+        AssertNothingIsMarked();
+        Assert.Equal(id, Find(keyspace: null));
+        Assert.Contains(_store.Perform(new CreateBackupRequest(null)).Notes, static note => note.StartsWith("This is a full backup", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void RefusedReadOfAMissingMarker_IsNoDamage()
+    {
+        Start(schedules: false);
+        var id = _store.TakeBackup();
+        _scene.Remote.Fault = RefuseReadsOf($"{Service.StoreId}/{Area.Damaged}/{id}");
+
+        Assert.Equal(id, Find(keyspace: null));
+    }
+
+    [Theory, InlineData("list", "/chunks"), InlineData("read", "/chunks/"), InlineData("read", "/manifests/")]
+    public void OneEmptyAnswer_MarksNothing(string emptyAction, string part)
+    {
+        Start(schedules: false);
+        var (id, left) = (_store.TakeBackup(), 1);
+        _scene.Remote.Fault = (action, name) =>
+            action == emptyAction && name.Contains(part, StringComparison.Ordinal) && left-- > 0 ? TargetFault.EmptyAnswer : default;
+
+        _store.Perform(emptyAction == "list" ? new CreateBackupRequest(null) : new VerifyBackupRequest(id, null));
+
+        Assert.True(left <= 0);
+        AssertNothingIsMarked();
     }
 
     [Fact]
@@ -372,6 +442,18 @@ public sealed class UnreliableTargetTests : IDisposable
     }
 
     private static PruneBackupsRequest Pruning(string keep) => new(null, Retention.Parse(keep), isDryRun: false);
+
+    private static Func<string, string, TargetFault> RefuseReadsOf(string refused) =>
+        (action, name) => action == "read" && name == refused ? TargetFault.Refusal : TargetFault.None;
+
+    private void AssertNothingIsMarked() => Assert.DoesNotContain(_scene.Target.Names(), static name => name.Contains("/damaged/", StringComparison.Ordinal));
+
+    private BackupId BackUpOnTheNextDay()
+    {
+        _store.ProcessOf(1).Skew += TimeSpan.FromDays(1);
+        _store.Write("order", "paid");
+        return _store.TakeBackup();
+    }
 
     /// <summary>Starts a store, and runs it until shortly after its third backup.</summary>
     private void Start(int datacenters = 1, string target = "only", bool schedules = true)

@@ -75,12 +75,14 @@ public sealed class TargetCallsTests
         Assert.True(Folder.DeleteAsync("a", default).IsFaulted);
     }
 
-    [Theory, InlineData(false, ErrorCode.BackupDamaged), InlineData(true, ErrorCode.Unavailable)]
-    public async Task RefusedObject_IsDamaged_UnlessAllAreRefused(bool refusesAll, ErrorCode code)
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task RefusedObject_IsUnreadable_UnlessAllAreRefused(bool refusesAll)
     {
         _target.Fault = (_, name) => refusesAll || name.EndsWith("/a", StringComparison.Ordinal) ? TargetFault.Refusal : TargetFault.None;
 
-        Assert.Equal(code, (await Assert.ThrowsAsync<StoreException>(() => Folder.ReadTextAsync("a", default))).Code);
+        var failure = await Assert.ThrowsAsync<StoreException>(() => Folder.ReadTextAsync("a", default));
+
+        Assert.Equal((ErrorCode.Unavailable, !refusesAll), (failure.Code, failure.InnerException is UnreadableObjectException));
     }
 
     [Fact]
