@@ -9,8 +9,8 @@ namespace OrleansStore.Client;
 /// <remarks>
 /// <para>A watch keeps the names, sizes and times of all files in memory, so lookups never wait, and a change becomes visible shortly after it was made. The
 /// bytes are read from the store for each stream. During an outage the provider keeps the last known names.</para>
-/// <para>Paths are case-sensitive and cannot leave the root. Files whose names begin with a dot, or whose paths have an empty, <c>.</c> or <c>..</c> segment,
-/// are hidden.</para>
+/// <para>Paths are case-sensitive and cannot leave the root. A file is hidden if a segment of its path below the root is empty or begins with a dot, as in
+/// <c>.env</c> and <c>.git/config</c>.</para>
 /// </remarks>
 public sealed class StoreFileProvider : IFileProvider, IAsyncDisposable, IDisposable
 {

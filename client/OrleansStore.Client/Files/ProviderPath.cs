@@ -26,11 +26,7 @@ internal static class ProviderPath
         return string.Join('/', segments);
     }
 
-    /// <summary>
-    /// Whether the provider shows a file or directory marker. Its path must be normalized. As in <c>PhysicalFileProvider</c>, a file whose name begins with a
-    /// dot is hidden.
-    /// </summary>
-    public static bool IsVisible(string path) => path is [.. var directory, '/']
-        ? directory.Length > 0 && Normalize(directory) == directory
-        : Normalize(path) == path && path[path.LastIndexOf('/') + 1] != '.';
+    /// <summary>Whether the provider shows a file or directory marker. No segment of its path may be empty or begin with a dot.</summary>
+    public static bool IsVisible(string path) =>
+        Array.TrueForAll((path is [.. var directory, '/'] ? directory : path).Split('/'), static segment => segment is [not '.', ..]);
 }

@@ -70,6 +70,17 @@ public sealed class FileProviderTests(StoreFixture real) : IDisposable, IClassFi
     }
 
     [Fact]
+    public async Task Provider_HidesEverythingBelowAHiddenFolder_ExceptItsRoot()
+    {
+        await Task.WhenAll(((string[])[".site/a", ".site/.git/config", ".site/b/.ssh/c/key", ".site/.empty/"]).Select(path => WriteAsync(path, "")));
+
+        await using var provider = await _store.Files.CreateFileProviderAsync($"{_root}/.site");
+
+        Assert.Equal(["a"], provider.GetDirectoryContents("/").Select(static entry => entry.Name));
+        Assert.All([".git/config", "x/../.git/config", "b/.ssh/c/key"], path => Assert.False(provider.GetFileInfo(path).Exists, path));
+    }
+
+    [Fact]
     public async Task Creation_Fails_WhenTheKeyspaceDoesNotExist() => Assert.Equal(
         ErrorCode.KeyspaceNotFound,
         (await Assert.ThrowsAsync<StoreException>(async () => await _store.InKeyspace("no-such").Files.CreateFileProviderAsync())).Code);
