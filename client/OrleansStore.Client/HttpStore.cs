@@ -35,7 +35,10 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
         {
             var endpoints = _environment.Endpoints;
             endpoints.Discovery = new EndpointDiscovery(
-                [.. options.Endpoints], _environment.Retries.Time, new EndpointProbes(_environment.Invoker).ListAsync, endpoints.Learn);
+                [.. options.Endpoints], _environment.Retries.Time, new EndpointProbes(_environment.Invoker).ListAsync, endpoints.Learn)
+            {
+                SendsCredentials = options.Token is not null || options.TokenProvider is not null || options.Headers.Count > 0,
+            };
         }
     }
 

@@ -52,8 +52,8 @@ internal sealed class MirrorCommand : CliCommand
 
         using var connection = new SourceConnection(address.Members, SecurityOptions.ReadCertificates(arguments, _authorities, _certificate, _key));
         IMirrorSource source = address.System == SourceAddress.Etcd
-            ? new EtcdSource(connection, KeyRange.Of(NamespaceId.Default, prefix), ReadLogin(session, arguments))
-            : new ConsulSource(connection, prefix, ReadToken(session, arguments), session.Host.Time);
+            ? new EtcdSource(connection, KeyRange.Of(NamespaceId.Default, prefix), address.Guard(ReadLogin(session, arguments)))
+            : new ConsulSource(connection, prefix, address.Guard(ReadToken(session, arguments)), session.Host.Time);
         var target = new MirrorTarget(session, session.Keyspace ?? address.System, prefix);
         try
         {

@@ -55,7 +55,7 @@ internal sealed class GlobalOptions
             : host.Variable(EndpointsVariable) is { Length: > 0 } set ? (set, EndpointsVariable)
             : (DefaultEndpoints, "default");
         List<Uri> addresses = [];
-        foreach (var part in text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(WithScheme))
+        foreach (var part in text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(Complete))
         {
             addresses.Add(Uri.TryCreate(part, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" && address.Host.Length > 0
                 ? address
@@ -65,12 +65,16 @@ internal sealed class GlobalOptions
         return addresses.Count > 0
             ? addresses
             : throw new UsageException($"{source} contains no address. Give at least one, such as http://127.0.0.1:5101.");
+
+        string Complete(string address) => WithScheme(address, Security.IsUsed(arguments, host));
     }
 
-    // Users often paste host:port, which would otherwise be parsed as a scheme and a path.
-    private static string WithScheme(string address) =>
+    // Users often paste host:port, which would otherwise be parsed as a scheme and a path. A credential leaves the machine unencrypted only after http://.
+    private static string WithScheme(string address, bool hasCredential) =>
         !address.Contains("://", StringComparison.Ordinal) && address.LastIndexOf(':') is > 0 and var colon
             && ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _)
-            ? $"http://{address}"
+            ? $"{(hasCredential && !IsLoopback(address) ? "https" : "http")}://{address}"
             : address;
+
+    private static bool IsLoopback(string address) => Uri.TryCreate($"http://{address}", UriKind.Absolute, out var url) && url.IsLoopback;
 }

@@ -44,6 +44,10 @@ internal sealed class SecurityOptions
 
     public IEnumerable<Option> All => [_token, _tokenFile, _authorities, _certificate, _key, _headers, _user];
 
+    /// <summary>Whether any option or variable gives a credential, a header that may be one, or an authority.</summary>
+    public bool IsUsed(ParseResult arguments, CliHost host) => All.Any(option => arguments.Has(option))
+        || Array.Exists([TokenVariable, TokenFileVariable, UserVariable, AuthorityVariable, CertificateVariable], name => FromVariable(host, name) is not null);
+
     /// <summary>Reads the options and the files that they name.</summary>
     /// <param name="arguments">The command line.</param>
     /// <param name="host">The environment.</param>

@@ -76,6 +76,13 @@ public static class PostgresConnectionText
             settings.GssEncryptionMode = GssEncryptionMode.Disable;
         }
 
+        if (settings.Host is not null && !HostsOf(settings).All(static host => host.IsLocal) && !Sets(text, "SSL Mode")
+            && settings.GssEncryptionMode != GssEncryptionMode.Require)
+        {
+            // By default, Npgsql sends the login and the data in plaintext if the server offers no TLS.
+            settings.SslMode = SslMode.Require;
+        }
+
         if (settings.Host?.Contains(',', StringComparison.Ordinal) != true)
         {
             // Npgsql refuses this keyword for a single host, unlike libpq.

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 
 namespace OrleansStore.Storage.Postgres;
 
@@ -8,6 +9,10 @@ namespace OrleansStore.Storage.Postgres;
 internal sealed record PostgresHost(string Name, int Port)
 {
     public bool IsSocket => Path.IsPathRooted(Name) || Name.StartsWith('@');
+
+    /// <summary>Whether a connection to it stays on this machine.</summary>
+    public bool IsLocal => IsSocket || Name.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(Name, out var address) && IPAddress.IsLoopback(address));
 
     /// <summary>Parses <c>name</c>, <c>name:port</c>, <c>::1</c> or <c>[::1]:port</c>.</summary>
     /// <exception cref="FormatException">The port is not a number.</exception>

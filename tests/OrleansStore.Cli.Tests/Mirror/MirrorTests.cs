@@ -168,6 +168,14 @@ public sealed class MirrorTests(StoreFixture real) : IAsyncLifetime, IDisposable
         Assert.DoesNotContain("secret", (await _ostore.RunAsync(["mirror", .. arguments])).Ends(ExitCode.Usage).Errors);
 
     [Fact]
+    public void Credential_LeavesTheMachineUnencrypted_OnlyIfTheSchemeSaysSo()
+    {
+        Assert.All(["etcd://a", "consul://127.0.0.1,a"], static text => Assert.Throws<UsageException>(() => SourceAddress.Parse(text).Guard("secret")));
+        Assert.All(["etcd://127.0.0.1", "etcd+http://a", "consul+https://a"], static text => Assert.NotNull(SourceAddress.Parse(text).Guard("secret")));
+        Assert.Null(SourceAddress.Parse("etcd://a").Guard<string>(null));
+    }
+
+    [Fact]
     public void Addresses_GetTheDefaultPortOfTheirScheme() => Assert.Equal(
         ["https://a:2379/", "https://[::1]:80/", "http://b:8500/", "https://b:8501/"],
         ((string[])["etcd+https://a, [::1]:80/", "consul://b", "consul+https://b"])

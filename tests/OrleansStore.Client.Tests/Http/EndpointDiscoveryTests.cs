@@ -91,6 +91,21 @@ public sealed class EndpointDiscoveryTests
         Assert.Equal("http://b/", Learnt);
     }
 
+    [Theory]
+    [InlineData("http://127.0.0.1:1", "https://c/")]
+    [InlineData("http://a", "http://b/ https://c/")]
+    public async Task Credential_LeavesTheMachineUnencrypted_OnlyIfAGivenAddressDoesSo(string given, string learnt)
+    {
+        Serve(given, "dc1", ("dc2", "http://b"), ("dc3", "https://c"));
+        Serve("http://b", "dc2");
+        Serve("https://c", "dc3");
+
+        await SearchAsync(new([new Uri(given)], _time, AskAsync, found => _learnt = found) { SendsCredentials = true });
+
+        Assert.Equal(learnt, Learnt);
+        Assert.Equal(learnt.Contains("http://b/", StringComparison.Ordinal), _asked.Contains("http://b/"));
+    }
+
     private string Learnt => string.Join(' ', _learnt);
 
     private EndpointDiscovery Create(params string[] given) =>

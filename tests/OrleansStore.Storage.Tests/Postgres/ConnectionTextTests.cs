@@ -45,6 +45,14 @@ public sealed class ConnectionTextTests
     }
 
     [Theory]
+    [InlineData("Host=db", SslMode.Require)]
+    [InlineData("Host=127.0.0.1,192.0.2.1:5433", SslMode.Require)]
+    [InlineData("Host=db;SSL Mode=Prefer", SslMode.Prefer)]
+    [InlineData("Host=db;sslmode=disable", SslMode.Disable)]
+    [InlineData("Host=localhost,[::1]:5433,/run/postgresql", SslMode.Prefer)]
+    public void OtherMachine_NeedsTls_UnlessTheTextNamesAMode(string text, SslMode mode) => Assert.Equal(mode, PostgresConnectionText.Parse(text).SslMode);
+
+    [Theory]
     [InlineData("u@:6000/d?host=/sockets", "", "/sockets:6000", SslMode.Prefer)]
     [InlineData("%2Fsockets:6000/d", "PGSSLMODE=require", "/sockets:6000", SslMode.Prefer)]
     [InlineData("a:1,b:2/d?port=7", "PGPORT=9", "a:7,b:7", SslMode.Prefer)]

@@ -10,19 +10,32 @@ internal sealed record SourceAddress(string System, IReadOnlyList<Uri> Members)
 
     public bool UsesTls => Members[0].Scheme == Uri.UriSchemeHttps;
 
+    private bool NamesTransport { get; init; }
+
+    /// <summary>Returns a credential, unless it would leave the machine unencrypted without the user's choice.</summary>
+    /// <exception cref="UsageException">It would.</exception>
+    public T? Guard<T>(T? credential)
+        where T : class => credential is null || NamesTransport || Members.All(static member => member.IsLoopback)
+        ? credential
+        : throw new UsageException(
+            $"The credential of the source would cross the network unencrypted. Begin --from with {System}+https://, or with {System}+http:// to allow that.");
+
     /// <exception cref="UsageException">The text is not such an address. The message does not repeat it, because it may contain a password.</exception>
     public static SourceAddress Parse(string text)
     {
         var parts = text.Split("://", 2);
         var (system, scheme, port) = parts[0] switch
         {
-            Etcd => (Etcd, "http", 2379),
+            Etcd or $"{Etcd}+http" => (Etcd, "http", 2379),
             $"{Etcd}+https" => (Etcd, "https", 2379),
-            Consul => (Consul, "http", 8500),
+            Consul or $"{Consul}+http" => (Consul, "http", 8500),
             $"{Consul}+https" => (Consul, "https", 8501),
             _ => throw new UsageException("--from must begin with etcd://, etcd+https://, consul:// or consul+https://."),
         };
-        return new(system, [.. (parts is [_, var hosts] ? hosts : "").Split(',', StringSplitOptions.TrimEntries).Select(ParseMember)]);
+        return new(system, [.. (parts is [_, var hosts] ? hosts : "").Split(',', StringSplitOptions.TrimEntries).Select(ParseMember)])
+        {
+            NamesTransport = parts[0] != system,
+        };
 
         Uri ParseMember(string member)
         {

@@ -6,8 +6,9 @@ namespace OrleansStore.Client.Http.Endpoints;
 /// <summary>Discovers silos that are not configured, by fetching their addresses from the store while there are requests.</summary>
 /// <remarks>
 /// An address is used only after the expected datacenter of the same store has responded there. Behind a proxy or in a container, it may lead nowhere or to
-/// another server. If a configured endpoint uses HTTPS, only HTTPS addresses are accepted. Loopback addresses are accepted only if one is configured. These
-/// rules keep requests and their headers from reaching an unintended server.
+/// another server. If a configured endpoint uses HTTPS, only HTTPS addresses are accepted. Loopback addresses are accepted only if one is configured, and a
+/// credential leaves the machine unencrypted only if a configured endpoint does that too. These rules keep requests and their headers from reaching an
+/// unintended server.
 /// </remarks>
 /// <param name="given">The addresses that the client was given.</param>
 /// <param name="time">The clock.</param>
@@ -36,6 +37,9 @@ internal sealed class EndpointDiscovery(
     private TimeSpan _retryDelay = FirstRetryDelay;
     private bool _hasAnswer;
     private ImmutableArray<Uri> _learnt = [];
+
+    /// <summary>Whether requests have a token, or a header that may be a credential.</summary>
+    public bool SendsCredentials { get; init; }
 
     /// <summary>The search that runs, or ran last.</summary>
     public Task Searching { get; private set; } = Task.CompletedTask;
@@ -114,7 +118,8 @@ internal sealed class EndpointDiscovery(
     private bool IsAcceptable(Uri address) =>
         (address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && !given.Any(static each => each.Scheme == Uri.UriSchemeHttps)))
         && address.PathAndQuery == "/" && address.Fragment.Length == 0 && address.UserInfo.Length == 0
-        && (!address.IsLoopback || given.Any(static each => each.IsLoopback));
+        && (!address.IsLoopback || given.Any(static each => each.IsLoopback))
+        && (!SendsCredentials || address.IsLoopback || address.Scheme == Uri.UriSchemeHttps || given.Any(static each => !each.IsLoopback));
 
     private async ValueTask<EndpointsAnswer?> FetchAsync(Uri address)
     {
