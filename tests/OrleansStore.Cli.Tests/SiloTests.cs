@@ -98,7 +98,7 @@ public sealed class SiloTests(ReplicatedStoreFixture real) : IClassFixture<Repli
         await using var server = new ScriptedServer(static request =>
             request.Target == "/v1/topology/silos" ? Both : Reply(new EncryptionAnswer("dc1", EncryptionAnswer.Encrypted, [])));
 
-        var result = (await new Ostore(server.Address).RunAsync("encryption", command)).Ends(ExitCode.Ok);
+        var result = (await new Ostore(server.Address).RunAsync("encryption", command)).Ends(ExitCode.Unavailable);
 
         Assert.Contains("silo dc1: encrypted", result.Lines);
         Assert.Contains(expected, result.Errors, StringComparison.Ordinal);

@@ -22,7 +22,7 @@ internal sealed class EncryptionRound
     private TimeSpan Remaining => (_wait ?? TimeSpan.Zero) - _session.Host.Time.GetElapsedTime(_started);
 
     /// <summary>Writes one result for each silo that answers and one failure for each endpoint that does not, and names the other silos.</summary>
-    /// <returns>The exit code of the first failure.</returns>
+    /// <returns>The exit code of the first failure. A silo that was left out is a failure too, because scripts take success for the whole store.</returns>
     public static async Task<ExitCode> RunAsync(CliSession session, bool rotates, TimeSpan? wait, CancellationToken cancellationToken)
     {
         var round = new EncryptionRound(session, wait, cancellationToken);
@@ -31,7 +31,8 @@ internal sealed class EncryptionRound
         // Silos that share a database have the same keys, and report the same name. Every other silo reports its own.
         var targets = found.DistinctBy(static reply => reply.Status?.Datacenter ?? reply.Endpoint.AbsoluteUri).ToList();
         var replies = await Task.WhenAll(targets.Select(reply => round.FinishAsync(reply, rotates)));
-        var silos = await round.ListSilosAsync([.. replies.Where(static reply => reply.Status is not null).Select(static reply => reply.Endpoint)]);
+        var listed = await round.ListSilosAsync([.. replies.Where(static reply => reply.Status is not null).Select(static reply => reply.Endpoint)]);
+        var (silos, isComplete) = (listed ?? [], listed is not null);
         var namesSilos = silos.Exists(static silo => silo.Name != silo.Datacenter);
         var exit = ExitCode.Ok;
         foreach (var reply in replies)
@@ -55,13 +56,14 @@ internal sealed class EncryptionRound
         {
             session.Flush();
             session.Notify($"ostore: not {(rotates ? "rotated" : "checked")}: {omitted}. Each silo has its own keys, and needs its address in --endpoints.");
+            isComplete = false;
         }
 
-        return exit;
+        return exit == ExitCode.Ok && !isComplete ? ExitCode.Unavailable : exit;
     }
 
-    /// <summary>Lists the silos that are not lost. A failure is only reported, because the results of the endpoints hold without the list.</summary>
-    private async Task<List<SiloTopologyEntry>> ListSilosAsync(Uri[] endpoints)
+    /// <summary>Lists the silos that are not lost. After a failure, it returns null, because the results of the endpoints hold without the list.</summary>
+    private async Task<List<SiloTopologyEntry>?> ListSilosAsync(Uri[] endpoints)
     {
         if (endpoints.Length == 0)
         {
@@ -76,7 +78,7 @@ internal sealed class EncryptionRound
         catch (StoreException reason)
         {
             _session.Notify($"ostore: the silos could not be listed, so --endpoints may omit some. {reason.Message}");
-            return [];
+            return null;
         }
     }
 
