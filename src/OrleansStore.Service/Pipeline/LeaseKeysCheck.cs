@@ -2,7 +2,7 @@ using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Service.Pipeline;
 
-/// <summary>A lease with an id of etcd has no owner. As in etcd, attaching a key to it or revoking it needs the right <c>write</c> on its keys.</summary>
+/// <summary>Revoking a lease without an owner needs the right <c>write</c> on its keys. As in etcd, so does attaching a key to one with an etcd id.</summary>
 /// <param name="auditName">The name of the request that uses the lease.</param>
 /// <param name="lease">The lease.</param>
 /// <param name="state">Its state, whose list of keys may be incomplete.</param>

@@ -91,5 +91,16 @@ public sealed class LeaseRightsTests : IDisposable
         HashSet<LeaseId> List(Caller caller) => [.. _store.Execute(caller, new ListLeasesRequest(default, 100)).Items.Select(static lease => lease.Id)];
     }
 
+    [Fact]
+    public void LeaseOfADeletedUser_IsRevoked_OnlyWithTheRightToWriteItsKeys()
+    {
+        _store.Execute(_alice, Put("{p}a/1", lease: _ofAlice));
+        var heir = _store.AddUser("heir", AccessRule.Of("{p}a/", KeyRights.Write));
+        _store.Change(static table => UserChanges.Delete(table, "alice"));
+
+        Assert.Equal(ErrorCode.Forbidden, _store.Refuse(_bob, new RevokeLeaseRequest(_ofAlice, default)).Code);
+        Assert.True(_store.Execute(heir, new RevokeLeaseRequest(_ofAlice, default)).Value);
+    }
+
     private LeaseId Grant(ClaimsPrincipal caller) => _store.Execute(caller, new GrantLeaseRequest(TimeToLive, default)).Value;
 }

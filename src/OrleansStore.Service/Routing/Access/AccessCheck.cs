@@ -218,7 +218,8 @@ internal readonly ref struct AccessCheck
 
     private void DeferKeysOf(LeaseId lease, bool isRevoked)
     {
-        if (IsChecking && LocalLease.NumberOf(lease) is not null && !Rights.Covers(KeyRights.Write, new KeyRange(NamespaceId.Default)))
+        if (IsChecking && (LocalLease.NumberOf(lease) is not null || (isRevoked && !Rights.HasOwner(lease)))
+            && !Rights.Covers(KeyRights.Write, new KeyRange(NamespaceId.Default)))
         {
             (_decision.UncheckedLeases ??= []).Add((lease, isRevoked));
         }
