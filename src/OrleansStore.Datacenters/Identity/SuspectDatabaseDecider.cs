@@ -3,7 +3,7 @@ using OrleansStore.Placement;
 namespace OrleansStore.Datacenters.Identity;
 
 /// <summary>Decides about a database that is a copy or on a new timeline, provided that no datacenter remembers a later state of it. Pure.</summary>
-/// <remarks>infra/docs/design/placement.md explains the rules and what they can lose.</remarks>
+/// <remarks>infra/docs/design/placement.md explains the rules.</remarks>
 internal static class SuspectDatabaseDecider
 {
     /// <param name="isClosed">Whether the database has the note that a clean stop leaves.</param>
@@ -27,12 +27,9 @@ internal static class SuspectDatabaseDecider
             return haveAllAnswered ? SuspectDatabaseVerdict.Continue : SuspectDatabaseVerdict.Wait;
         }
 
-        // Without the note, writes after the last restore marker may be missing. A fresh copy is safe, so it is preferred whenever it is possible.
-        if (HistoryComparison.HasMajorityWithout(topology, silentPeers))
-        {
-            return HistoryComparison.CanJoinAnew(own, topology, heard, reported) ? SuspectDatabaseVerdict.JoinAnew : SuspectDatabaseVerdict.Wait;
-        }
-
-        return haveAllAnswered ? SuspectDatabaseVerdict.ContinueWithWarning : SuspectDatabaseVerdict.Wait;
+        // Without the note, writes after the last restore marker may be missing. Only a fresh copy is safe, and only an operator can accept the risk.
+        return HistoryComparison.HasMajorityWithout(topology, silentPeers) && HistoryComparison.CanJoinAnew(own, topology, heard, reported)
+            ? SuspectDatabaseVerdict.JoinAnew
+            : SuspectDatabaseVerdict.Wait;
     }
 }

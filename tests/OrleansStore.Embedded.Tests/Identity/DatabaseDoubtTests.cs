@@ -13,7 +13,6 @@ public sealed class DatabaseDoubtTests
     private const int CheckUnavailableEvent = 24;
     private const int OutdatedEvent = 6104;
     private const int CompleteEvent = 6107;
-    private const int MayLackWritesEvent = 6112;
     private const int AcceptedEvent = 6113;
 
     [Theory]
@@ -23,7 +22,7 @@ public sealed class DatabaseDoubtTests
     [InlineData(3, 2, 20)]
     [InlineData(5, 5, 0)]
     [InlineData(5, 2, 20)]
-    public void Store_ContinuesWithAWarning_WhenTooManyDatabasesWereUpgradedToReplaceThem(int count, int upgraded, int secondsBetweenStarts)
+    public void Store_WaitsForAnOperator_WhenTooManyDatabasesWereUpgradedToReplaceThem(int count, int upgraded, int secondsBetweenStarts)
     {
         using var store = Formed(count);
         var before = Incarnations(store);
@@ -39,9 +38,13 @@ public sealed class DatabaseDoubtTests
             RunFor(store, secondsBetweenStarts);
         }
 
+        RunFor(store, 30);
+        Assert.DoesNotContain(store.Nodes[..upgraded], HasLink);
+
+        AcceptAndRestart(store, store.Nodes[..upgraded]);
+
         RunUntil(store, () => AllUp(store));
         Assert.Equal(before, Incarnations(store));
-        Assert.All(store.Nodes, node => Assert.Equal(node.Number <= upgraded ? 1 : 0, Count(node, MayLackWritesEvent)));
     }
 
     [Fact]
@@ -60,7 +63,7 @@ public sealed class DatabaseDoubtTests
             node.Database = Upgrade(node.Database!);
             store.Start(node);
             RunUntil(store, () => AllUp(store));
-            Assert.Equal((1, 0), (Count(node, CompleteEvent), Count(node, MayLackWritesEvent)));
+            Assert.Equal(1, Count(node, CompleteEvent));
         }
 
         Assert.Equal(before, Incarnations(store));
@@ -84,7 +87,6 @@ public sealed class DatabaseDoubtTests
         store.Start(store[2]);
         RunUntil(store, () => AllUp(store));
         Assert.NotEqual(old, store[1].Formation!.Own.Incarnation);
-        Assert.Equal(0, Count(store[1], MayLackWritesEvent));
     }
 
     [Fact]
@@ -98,6 +100,8 @@ public sealed class DatabaseDoubtTests
         (store[1].Database, store[2].Database, store[3].Database) = (Upgrade(store[1].Database!), Upgrade(store[2].Database!), older);
 
         store.StartAll();
+        RunFor(store, 30);
+        AcceptAndRestart(store, store.Nodes[..2]);
 
         RunUntil(store, () => AllUp(store));
         Assert.Equal(before[..2], Incarnations(store)[..2]);

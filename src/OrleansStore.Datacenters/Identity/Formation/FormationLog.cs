@@ -22,16 +22,11 @@ internal static partial class FormationLog
 
     [LoggerMessage(6106, LogLevel.Warning,
         "{Own}: {Home} may have lost writes that it had confirmed: {Doubt}. The datacenter is waiting for all other datacenters. " +
-        "If one of them is permanently lost, see `ostore database accept` in infra/docs/operate/postgres.md")]
+        "If one of them is permanently lost, or most of them report this too, see `ostore database accept` in infra/docs/operate/runbook.md")]
     public static partial void LogSuspectDatabase(this ILogger logger, string own, string home, string doubt);
 
     [LoggerMessage(6107, LogLevel.Information, "{Own} has its latest data: no other datacenter has seen a later state")]
     public static partial void LogCleared(this ILogger logger, string own);
-
-    [LoggerMessage(6112, LogLevel.Warning, "{Own} continues with its database: no datacenter remembers a later state, and too few have trusted data to "
-        + "replace it. The database has no record of a clean stop. Nothing is lost after pg_upgrade or any other complete copy. After a restore or a "
-        + "failover to a lagging standby, acknowledged writes may be missing")]
-    public static partial void LogContinuesUnproven(this ILogger logger, string own);
 
     [LoggerMessage(6113, LogLevel.Warning, "{Own} uses its database as it is, because an operator ran `ostore database accept`. "
         + "Acknowledged writes may be missing")]

@@ -102,7 +102,7 @@ internal sealed class RestoreDetector(
         var peersWithLoss = _peersWithLoss.ToArray();
         _peersWithLoss.Clear();
         var next = RememberPeers(current, peersWithLoss);
-        var isCleared = verdict is SuspectDatabaseVerdict.Continue or SuspectDatabaseVerdict.ContinueWithWarning;
+        var isCleared = verdict == SuspectDatabaseVerdict.Continue;
         if (isCleared)
         {
             storage.ClearSuspicion();
@@ -122,7 +122,7 @@ internal sealed class RestoreDetector(
 
         if (isCleared)
         {
-            EndSuspicion(verdict);
+            EndSuspicion();
         }
         else if (hasChanged)
         {
@@ -172,18 +172,10 @@ internal sealed class RestoreDetector(
         }
     }
 
-    private void EndSuspicion(SuspectDatabaseVerdict verdict)
+    private void EndSuspicion()
     {
         history.Suspicion = null;
-        if (verdict == SuspectDatabaseVerdict.Continue)
-        {
-            logger.LogCleared(state.Own.Name);
-        }
-        else
-        {
-            logger.LogContinuesUnproven(state.Own.Name);
-        }
-
+        logger.LogCleared(state.Own.Name);
         state.PublishIdentity();
     }
 }
