@@ -20,12 +20,12 @@ internal sealed class GatewaySockets(IConnectionListenerFactory original, IServi
         services,
         static (factory, provider) => factory.GetType().Assembly == typeof(SocketConnectionOptions).Assembly ? new GatewaySockets(factory, provider) : factory);
 
-    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         var ports = services.GetRequiredService<IOptions<EndpointOptions>>().Value;
         if (endpoint is not IPEndPoint { Port: var port } || port != (ports.GatewayListeningEndpoint?.Port ?? ports.GatewayPort))
         {
-            return original.BindAsync(endpoint, cancellationToken);
+            return await original.BindAsync(endpoint, cancellationToken);
         }
 
         var sockets = services.GetRequiredService<IOptions<SocketConnectionOptions>>().Value;
@@ -37,7 +37,8 @@ internal sealed class GatewaySockets(IConnectionListenerFactory original, IServi
             NoDelay = sockets.NoDelay,
             CreateBoundListenSocket = address => Bind(address, sockets),
         };
-        return new SocketTransportFactory(Options.Create(options), services.GetRequiredService<ILoggerFactory>()).BindAsync(endpoint, cancellationToken);
+        var transport = new SocketTransportFactory(Options.Create(options), services.GetRequiredService<ILoggerFactory>());
+        return new Listener(await transport.BindAsync(endpoint, cancellationToken));
     }
 
     // Accepted sockets inherit these options, which Orleans sets too.
@@ -54,5 +55,42 @@ internal sealed class GatewaySockets(IConnectionListenerFactory original, IServi
         }
 
         return socket;
+    }
+
+    /// <summary>Aborts the connections that are still open shortly after the silo has closed the port.</summary>
+    /// <remarks>Closing TLS waits for space in the buffer, which a frozen client never frees.</remarks>
+    private sealed class Listener(IConnectionListener inner) : IConnectionListener
+    {
+        private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
+
+        private readonly CancellationTokenSource _overdue = new();
+
+        public EndPoint EndPoint => inner.EndPoint;
+
+        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
+        {
+            var connection = await inner.AcceptAsync(cancellationToken);
+            if (connection is not null)
+            {
+                var abort = _overdue.Token.Register(connection.Abort);
+                connection.ConnectionClosed.Register(() =>
+                {
+                    // A client that has closed only its own direction could block the buffer too.
+                    abort.Unregister();
+                    connection.Abort();
+                });
+            }
+
+            return connection;
+        }
+
+        public ValueTask UnbindAsync(CancellationToken cancellationToken = default)
+        {
+            _overdue.CancelAfter(CloseTimeout);
+            return inner.UnbindAsync(cancellationToken);
+        }
+
+        // The token source stays, so that its timer also ends the connections of a stop that was cut short.
+        public ValueTask DisposeAsync() => inner.DisposeAsync();
     }
 }

@@ -35,6 +35,24 @@ public sealed class GatewaySocketsTests
     }
 
     [Fact]
+    public async Task Gateway_AbortsAFrozenClient_AfterItsPortWasClosed()
+    {
+        object? key = null;
+        using var host = Build(services => key = services.Last(static each => each.ServiceType == typeof(IConnectionListenerFactory)).ServiceKey);
+        var endpoint = new IPEndPoint(IPAddress.Loopback, GatewayPort);
+        await using var listener = await host.Services.GetRequiredKeyedService<IConnectionListenerFactory>(key).BindAsync(endpoint);
+        using var client = new TcpClient();
+        await client.ConnectAsync(endpoint);
+        var connection = (await listener.AcceptAsync())!;
+        var written = connection.Transport.Output.WriteAsync(new byte[64 << 20]).AsTask();
+
+        await listener.UnbindAsync();
+
+        Assert.True((await written.WaitAsync(TimeSpan.FromSeconds(20))).IsCompleted);
+        await connection.DisposeAsync();
+    }
+
+    [Fact]
     public void TransportOfTheApplication_IsKept()
     {
         var own = new OwnTransport();
