@@ -21,9 +21,9 @@ internal static class EnvironmentVariables
         {
             if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Variable.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } definition)
             {
-                if (settings.Find(definition) is { Source: var first } && first.Equals(name, StringComparison.OrdinalIgnoreCase))
+                if (settings.Find(definition) is { } first && first.Source.Equals(name, StringComparison.OrdinalIgnoreCase) && first.Text != text)
                 {
-                    settings.Warnings.Add($"The environment variable {name} is ignored, because {first} is also set.");
+                    settings.Errors.Add($"The environment variables {first.Source} and {name} have different values. Keep only one of them.");
                 }
 
                 settings.Add(definition, new SettingValue(text, name));

@@ -77,9 +77,7 @@ internal static class SettingsFile
     {
         var byOwnership = root.EnumerateObject().ToLookup(static member => member.Name.Equals(Section, StringComparison.OrdinalIgnoreCase));
         HashSet<SettingDefinition> seen = [];
-
-        // Earlier releases read only the last section with the exact name, so its values take precedence.
-        foreach (var section in byOwnership[true].Reverse().OrderBy(static each => each.Name != Section))
+        foreach (var section in byOwnership[true])
         {
             ReadSection(path, section.Value, settings, seen);
         }
@@ -87,9 +85,9 @@ internal static class SettingsFile
         const string Remedy = $$"""Put the settings into the section { "{{Section}}": { … } }.""";
         if (byOwnership[false].Where(LooksLikeSettings).Select(static member => member.Name).ToList() is { Count: > 0 } misplaced)
         {
-            // Another program's section in appsettings.json may use the name of a setting, and earlier releases started with it.
+            // Another program's section in appsettings.json may use the name of a setting.
             var isOurs = needsSection || misplaced.Exists(static name => Find(name) is not null || name.Contains("Store", StringComparison.OrdinalIgnoreCase));
-            (seen.Count == 0 && isOurs ? settings.Errors : settings.Warnings).Add($"{path}: {string.Join(", ", misplaced)} has no effect. {Remedy}");
+            (isOurs ? settings.Errors : settings.Warnings).Add($"{path}: {string.Join(", ", misplaced)} has no effect. {Remedy}");
         }
         else if (needsSection && seen.Count == 0 && (!byOwnership.Contains(true) || byOwnership[false].Any(static member => !IsForeign(member))))
         {
@@ -126,7 +124,7 @@ internal static class SettingsFile
             }
             else if (!seen.Add(definition))
             {
-                settings.Warnings.Add($"{path}: {Section}:{definition.Name} is given more than once, and only one value is used. Remove the others.");
+                settings.Errors.Add($"{path}: {Section}:{definition.Name} is given more than once. Keep only one value.");
             }
             else if (EntriesOf(property.Value, definition) is { } entries)
             {

@@ -40,14 +40,10 @@ public sealed class SettingsFileTests
     [InlineData("""{"OrleansStore:Access": "on"}""", "has no effect")]
     [InlineData("""{"OrleansStore": {}, "OrleanStore": {"Access": "on"}}""", "OrleanStore has no effect")]
     [InlineData("""{"OrleansStore": {"Blocks": ["a,b"]}}""", "contains a comma")]
-    public void UnusableFile_EndsTheStart(string json, string error) => Assert.Contains(error, Assert.Single(Read(json).Errors), StringComparison.Ordinal);
-
-    [Theory]
     [InlineData("""{"OrleansStore": {"Access": "off", "access": "on"}}""", "more than once")]
     [InlineData("""{"OrleansStore": {"Access": "off"}, "OrleansStore": {"Access": "on"}}""", "more than once")]
     [InlineData("""{"OrleansStore": {"Data": "d"}, "Access": "on"}""", "Access has no effect")]
-    public void IgnoredSetting_IsReported(string json, string warning) =>
-        Assert.Contains(warning, Assert.Single(Read(json).Warnings), StringComparison.Ordinal);
+    public void UnusableFile_EndsTheStart(string json, string error) => Assert.Contains(error, Assert.Single(Read(json).Errors), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("""{"Agent": {"Datacenter": "west"}}""", 0, 1)]
@@ -63,8 +59,10 @@ public sealed class SettingsFileTests
     }
 
     [Fact]
-    public void VariableInTwoSpellings_IsReported() =>
-        Assert.Single(Reading.Of("", new Hashtable { ["ORLEANSSTORE__ACCESS"] = "off", ["OrleansStore__Access"] = "on" }).Warnings);
+    public void VariableInTwoSpellings_EndsTheStart() => Assert.Contains(
+        "different values",
+        Reading.Complaint("", new Hashtable { ["ORLEANSSTORE__ACCESS"] = "off", ["OrleansStore__Access"] = "on" }),
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("--config missing.json", true)]
