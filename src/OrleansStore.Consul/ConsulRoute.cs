@@ -17,5 +17,8 @@ internal sealed record ConsulRoute(string Method, string Path, Func<ConsulCall, 
     /// <summary>Whether the handler applies the parameter <c>filter</c>. Other routes refuse it.</summary>
     public bool HasFilter { get; init; }
 
+    /// <summary>Those of the parameters that guard a write which the handler obeys. Other routes refuse them.</summary>
+    public string[] Guards { get; init; } = [];
+
     public bool Matches(ReadOnlySpan<char> path) => Path[^1] == '/' ? path.StartsWith(Path, StringComparison.Ordinal) : path.SequenceEqual(Path);
 }

@@ -18,8 +18,8 @@ internal static class ConsulRoutes
     public static IReadOnlyList<ConsulRoute> All { get; } =
     [
         new(Get, "kv/", KvHandler.GetAsync),
-        new(Put, "kv/", KvHandler.PutAsync),
-        new("DELETE", "kv/", KvHandler.DeleteAsync),
+        new(Put, "kv/", KvHandler.PutAsync) { Guards = ConsulQuery.Guards },
+        new("DELETE", "kv/", KvHandler.DeleteAsync) { Guards = ["cas"] },
         new(Put, "txn", TransactionHandler.RunAsync),
 
         new(Put, "session/create", SessionHandler.CreateAsync),

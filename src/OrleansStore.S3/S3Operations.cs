@@ -21,6 +21,11 @@ internal static class S3Operations
     private static readonly string[] ReadParameters = ["partNumber", "versionId", .. ObjectHeaders.OverrideParameters];
     private static readonly string[] CreationHeaders = [CannedAcl.Header, TagSet.Header, .. ObjectLockHeaders.Names];
 
+    // Some clients send the conditions of a completion with every request of the upload.
+    private static readonly string[] PutHeaders = [.. CreationHeaders, .. Conditions.Names];
+    private static readonly string[] PartCopyHeaders = [.. Conditions.Names, .. Conditions.SourceNames, CopySource.RangeHeader];
+    private static readonly string[] DeleteHeaders = [.. Conditions.Names, DeleteConditions.SizeHeader, DeleteConditions.TimeHeader];
+
     public static readonly S3Operation Preflight = new(nameof(Preflight), CorsHandler.PreflightAsync);
     public static readonly S3Operation PostObject = new(nameof(PostObject), FormHandler.PostAsync) { Headers = CreationHeaders };
 
@@ -67,23 +72,23 @@ internal static class S3Operations
         new("GET", "tagging", new("GetObjectTagging", LabelHandler.GetTaggingAsync, "tagging", "versionId")),
         new("GET", "acl", new("GetObjectAcl", LabelHandler.GetAclAsync, "acl", "versionId")),
         new("GET", "retention", new("GetObjectRetention", ObjectLockHandler.GetRetentionAsync, "retention", "versionId")),
-        new("PUT", "retention", new("PutObjectRetention", ObjectLockHandler.PutRetentionAsync, "retention", "versionId")),
+        new("PUT", "retention", new("PutObjectRetention", ObjectLockHandler.PutRetentionAsync, "retention", "versionId") { Headers = Conditions.Names }),
         new("GET", "legal-hold", new("GetObjectLegalHold", ObjectLockHandler.GetLegalHoldAsync, "legal-hold", "versionId")),
-        new("PUT", "legal-hold", new("PutObjectLegalHold", ObjectLockHandler.PutLegalHoldAsync, "legal-hold", "versionId")),
+        new("PUT", "legal-hold", new("PutObjectLegalHold", ObjectLockHandler.PutLegalHoldAsync, "legal-hold", "versionId") { Headers = Conditions.Names }),
         new("GET", "attributes", new("GetObjectAttributes", DescriptionHandler.GetAttributesAsync, "attributes", "versionId")),
         new("GET", "", new("GetObject", ReadHandler.GetAsync, ReadParameters) { PublicAction = S3Policy.GetObject }),
         new("HEAD", "", new("HeadObject", ReadHandler.HeadAsync, ReadParameters) { PublicAction = S3Policy.GetObject }),
-        new("PUT", "tagging", new("PutObjectTagging", LabelHandler.PutTaggingAsync, "tagging", "versionId")),
-        new("PUT", "acl", new("PutObjectAcl", LabelHandler.PutAclAsync, "acl", "versionId") { Headers = [CannedAcl.Header] }),
-        new("PUT", "uploadId", new("UploadPartCopy", CopyHandler.CopyPartAsync, "uploadId", "partNumber"), IsCopy: true),
-        new("PUT", "uploadId", new("UploadPart", UploadHandler.PutPartAsync, "uploadId", "partNumber")),
-        new("PUT", "", new("CopyObject", CopyHandler.CopyAsync) { Headers = CreationHeaders }, IsCopy: true),
-        new("PUT", "", new("PutObject", PutHandler.PutAsync) { Headers = CreationHeaders }),
-        new("POST", "uploads", new("CreateMultipartUpload", UploadHandler.CreateAsync, "uploads") { Headers = CreationHeaders }),
-        new("POST", "uploadId", new("CompleteMultipartUpload", UploadHandler.CompleteAsync, "uploadId")),
-        new("DELETE", "tagging", new("DeleteObjectTagging", LabelHandler.DeleteTaggingAsync, "tagging", "versionId")),
+        new("PUT", "tagging", new("PutObjectTagging", LabelHandler.PutTaggingAsync, "tagging", "versionId") { Headers = Conditions.Names }),
+        new("PUT", "acl", new("PutObjectAcl", LabelHandler.PutAclAsync, "acl", "versionId") { Headers = [CannedAcl.Header, .. Conditions.Names] }),
+        new("PUT", "uploadId", new("UploadPartCopy", CopyHandler.CopyPartAsync, "uploadId", "partNumber") { Headers = PartCopyHeaders }, IsCopy: true),
+        new("PUT", "uploadId", new("UploadPart", UploadHandler.PutPartAsync, "uploadId", "partNumber") { Headers = Conditions.Names }),
+        new("PUT", "", new("CopyObject", CopyHandler.CopyAsync) { Headers = [.. PutHeaders, .. Conditions.SourceNames] }, IsCopy: true),
+        new("PUT", "", new("PutObject", PutHandler.PutAsync) { Headers = PutHeaders }),
+        new("POST", "uploads", new("CreateMultipartUpload", UploadHandler.CreateAsync, "uploads") { Headers = PutHeaders }),
+        new("POST", "uploadId", new("CompleteMultipartUpload", UploadHandler.CompleteAsync, "uploadId") { Headers = Conditions.Names }),
+        new("DELETE", "tagging", new("DeleteObjectTagging", LabelHandler.DeleteTaggingAsync, "tagging", "versionId") { Headers = Conditions.Names }),
         new("DELETE", "uploadId", new("AbortMultipartUpload", UploadHandler.AbortAsync, "uploadId")),
-        new("DELETE", "", new("DeleteObject", DeleteHandler.DeleteAsync, "versionId") { Headers = [DeleteConditions.SizeHeader, DeleteConditions.TimeHeader] }),
+        new("DELETE", "", new("DeleteObject", DeleteHandler.DeleteAsync, "versionId") { Headers = DeleteHeaders }),
     ];
 
     /// <summary>Selects an operation. <see cref="UnsupportedFeatures"/> then refuses a request that has other subresources.</summary>

@@ -3,6 +3,7 @@ using OrleansStore.S3.Acls;
 using OrleansStore.S3.Checksums;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Objects;
 using OrleansStore.S3.Tags;
 
 namespace OrleansStore.S3;
@@ -13,7 +14,8 @@ internal static class UnsupportedFeatures
     private static readonly string[] HeaderPrefixes =
     [
         "x-amz-server-side-encryption", "x-amz-copy-source-server-side-encryption", "x-amz-object-lock-", "x-amz-grant-", "x-amz-website-redirect-location",
-        "x-amz-write-offset-bytes", "x-amz-rename-source", "x-amz-if-match-",
+        "x-amz-write-offset-bytes", "x-amz-rename-source", "x-amz-if-", "x-amz-mfa", "x-amz-expected-", "x-amz-source-expected-",
+        "x-amz-copy-source-if-", "x-amz-copy-source-range",
     ];
 
     /// <exception cref="S3Exception">The request has a parameter or a header that the operation does not support.</exception>
@@ -30,6 +32,12 @@ internal static class UnsupportedFeatures
             {
                 throw S3Error.NotImplemented.With($"This server does not implement {method} with the parameter '{name}'. Nothing was changed.");
             }
+
+            // Only the parameters of a presigned URL become headers.
+            if (value.Length > 0 && IsListed(name) && !exchange.Headers.ContainsKey(name))
+            {
+                throw S3Error.NotImplemented.With($"This server takes {name} only as a header. Nothing was changed.");
+            }
         }
 
         foreach (var (name, value) in exchange.Headers)
@@ -40,6 +48,7 @@ internal static class UnsupportedFeatures
             }
         }
 
+        RefuseIgnoredConditions(operation, exchange);
         if (exchange.Form is { } form)
         {
             CheckHeader(operation, exchange, CannedAcl.Header, form.Fields["acl"].ToString());
@@ -51,6 +60,30 @@ internal static class UnsupportedFeatures
 
         _ = exchange.Version;
     }
+
+    /// <summary>A read may ignore a condition, but a write that did so would change something that its caller wanted to keep.</summary>
+    private static void RefuseIgnoredConditions(S3Operation operation, S3Exchange exchange)
+    {
+        var request = exchange.Http.Request;
+        if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
+        {
+            return;
+        }
+
+        // The conditions of a form could only be among its fields.
+        var given = Conditions.Names.FirstOrDefault(name => request.Headers.ContainsKey(name) || exchange.Headers.ContainsKey(name));
+        if (given is not null && !operation.Headers.Contains(given))
+        {
+            throw S3Error.NotImplemented.With($"{operation.Name} does not take the condition {given}. Nothing was changed.");
+        }
+
+        if (Conditions.FindMalformedDate(request.Headers) is { } name)
+        {
+            throw S3Error.InvalidArgument.With($"The header {name} must be a date such as Tue, 29 Oct 2030 19:43:31 GMT. Nothing was changed.");
+        }
+    }
+
+    private static bool IsListed(string name) => Array.Exists(HeaderPrefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 
     private static void CheckHeader(S3Operation operation, S3Exchange exchange, string name, string value)
     {
@@ -83,6 +116,6 @@ internal static class UnsupportedFeatures
         "x-amz-checksum-mode" or "x-amz-checksum-type" => true,
         "x-amz-checksum-algorithm" or "x-amz-sdk-checksum-algorithm" => ChecksumAlgorithm.Find(value) is not null,
         _ when name.StartsWith(ChecksumAlgorithm.HeaderPrefix, StringComparison.Ordinal) => ChecksumAlgorithm.FindByHeader(name) is not null,
-        _ => !Array.Exists(HeaderPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal)),
+        _ => !IsListed(name),
     };
 }

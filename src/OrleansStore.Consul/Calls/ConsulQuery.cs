@@ -9,6 +9,10 @@ internal sealed class ConsulQuery(HttpRequest request)
 {
     private const string BearerPrefix = "Bearer ";
 
+    /// <summary>The parameters that make a write conditional.</summary>
+    public static readonly string[] Guards = ["cas", "acquire", "release"];
+
+    private static readonly string[] Conditions = ["If-Match", "If-None-Match", "If-Unmodified-Since"];
     private static readonly TimeSpan DefaultWait = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
 
@@ -73,6 +77,16 @@ internal sealed class ConsulQuery(HttpRequest request)
 
         RequireDefaultTenant(Text("ns"), Text("partition"), request.Headers["X-Consul-Namespace"], request.Headers["X-Consul-Partition"]);
         _ = (Index, Wait, Consistency);
+    }
+
+    /// <summary>Refuses a write with a condition that its handler would ignore.</summary>
+    public void RefuseOtherGuards(string[] obeyed)
+    {
+        if (!HttpMethods.IsGet(request.Method)
+            && (Array.Find(Guards, name => Has(name) && !obeyed.Contains(name)) ?? Array.Find(Conditions, request.Headers.ContainsKey)) is { } ignored)
+        {
+            throw ConsulException.Unsupported($"the condition {ignored} in this call");
+        }
     }
 
     /// <summary>Refuses the names of namespaces, partitions and peers. Ignoring them would mix the data of different tenants.</summary>

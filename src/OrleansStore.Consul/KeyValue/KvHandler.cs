@@ -19,7 +19,7 @@ internal static class KvHandler
     public static async Task PutAsync(ConsulCall call)
     {
         var query = call.Query;
-        var verb = SelectOne(query, "cas", "acquire", "release") switch
+        var verb = SelectOne(query, ConsulQuery.Guards) switch
         {
             "cas" => KvOperation.CompareAndSet,
             "acquire" => KvOperation.Lock,

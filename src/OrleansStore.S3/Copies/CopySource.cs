@@ -15,8 +15,8 @@ namespace OrleansStore.S3.Copies;
 internal static class CopySource
 {
     public const string Header = "x-amz-copy-source";
+    public const string RangeHeader = "x-amz-copy-source-range";
 
-    private const string RangeHeader = "x-amz-copy-source-range";
     private const int BufferBytes = 128 * 1024;
 
     public static ObjectName NameOf(IHeaderDictionary headers)

@@ -8,11 +8,21 @@ namespace OrleansStore.S3.Objects;
 /// <summary>The conditions of a request on an object, evaluated in the order of RFC 9110, section 13.2.2.</summary>
 internal readonly record struct Conditions(string? Match, string? NoneMatch, string? ModifiedSince = null, string? UnmodifiedSince = null)
 {
+    /// <summary>The headers that guard a write.</summary>
+    public static readonly string[] Names = [HeaderNames.IfMatch, HeaderNames.IfNoneMatch, HeaderNames.IfUnmodifiedSince];
+
+    public static readonly string[] SourceNames =
+        ["x-amz-copy-source-if-match", "x-amz-copy-source-if-none-match", "x-amz-copy-source-if-modified-since", "x-amz-copy-source-if-unmodified-since"];
+
     public static Conditions Of(IHeaderDictionary headers) => new(headers.IfMatch, headers.IfNoneMatch, headers.IfModifiedSince, headers.IfUnmodifiedSince);
 
-    public static Conditions OfCopySource(IHeaderDictionary headers) => new(
-        headers["x-amz-copy-source-if-match"], headers["x-amz-copy-source-if-none-match"], headers["x-amz-copy-source-if-modified-since"],
-        headers["x-amz-copy-source-if-unmodified-since"]);
+    public static Conditions OfCopySource(IHeaderDictionary headers) =>
+        new(headers[SourceNames[0]], headers[SourceNames[1]], headers[SourceNames[2]], headers[SourceNames[3]]);
+
+    /// <summary>Returns the name of a condition of a write whose date cannot be read, or null.</summary>
+    public static string? FindMalformedDate(IHeaderDictionary headers) => Array.Find(
+        [HeaderNames.IfUnmodifiedSince, SourceNames[2], SourceNames[3]],
+        name => (string?)headers[name] is { Length: > 0 } date && !HeaderUtilities.TryParseDate(date, out _));
 
     public static S3Exception Unmet() => S3Error.PreconditionFailed.With("A precondition of the request does not hold. Nothing was changed.");
 
@@ -42,7 +52,7 @@ internal readonly record struct Conditions(string? Match, string? NoneMatch, str
     private static bool Lists(string tags, StoreFileInfo file) =>
         tags.Split(',', StringSplitOptions.TrimEntries).Any(tag => tag == "*" || tag.Trim('"') == ObjectAttributes.TagOf(file));
 
-    // An absent or malformed date is no condition. Dates in headers have whole seconds.
+    // A read ignores a malformed date. Dates in headers have whole seconds.
     private static bool? IsModifiedAfter(StoreFileInfo file, string? date) =>
         date is not null && HeaderUtilities.TryParseDate(date, out var time) ? file.Modified.ToUnixTimeSeconds() > time.ToUnixTimeSeconds() : null;
 }
