@@ -32,6 +32,9 @@ public static class OrleansStoreBuilderExtensions
             .WithArgs("--datacenter", "dc1", "--data", data)
             .WithArgs("--http", ReferenceExpression.Create($"127.0.0.1:{PortOf(OrleansStoreResource.HttpEndpointName)}"))
             .WithArgs("--silo-port", PortOf("silo"), "--gateway-port", PortOf("gateway"))
+
+            // Containers reach the store under names such as host.docker.internal, which no web page can have.
+            .WithArgs("--allowed-hosts", "*.internal")
             .WithHttpHealthCheck("/health/ready", endpointName: OrleansStoreResource.HttpEndpointName)
             .WithUrlForEndpoint(OrleansStoreResource.HttpEndpointName, static _ => new ResourceUrlAnnotation { Url = "/console", DisplayText = "Console" })
             .WithUrlForEndpoint("silo", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)

@@ -1,5 +1,5 @@
-# Three datacenters with Prometheus and Grafana on one machine, for trying the store out. There is no TLS and no access
-# control, so all ports are published on loopback only. See infra/docs/operate/deployment.md.
+# Three datacenters with Prometheus and Grafana on one machine, for trying the store out. This store is OPEN: there is no TLS
+# and no access control, so all ports are published on loopback only. See infra/docs/operate/deployment.md.
 name: orleansstore
 
 x-datacenter: &datacenter
@@ -28,6 +28,8 @@ x-settings: &settings
   ORLEANSSTORE__GATEWAYPORT: "5201"
   ORLEANSSTORE__SILOPORT: "5301"
   ORLEANSSTORE__INSECUREPEERS: "true"
+  ORLEANSSTORE__ACCESS: "off"
+  ORLEANSSTORE__ALLOWEDHOSTS: dc1,dc2,dc3
 
 services:
   dc1:

@@ -27,7 +27,8 @@ internal static class Fronts
 
         if (settings.S3 is { } s3)
         {
-            var options = new S3Options(s3.RootKey, limits) { Domains = s3.Domains, PublicBuckets = s3.PublicBuckets, IsEncrypted = settings.Encryption.IsOn };
+            var isEncrypted = settings.Options.Encryption.IsOn;
+            var options = new S3Options(s3.RootKey, limits) { Domains = s3.Domains, PublicBuckets = s3.PublicBuckets, IsEncrypted = isEncrypted };
             yield return new Front(
                 "S3", SettingDefinitions.S3.Flag, s3.Address, server => server.ListenForS3(s3.Address, tls), app => app.MapS3(store, options, time));
         }

@@ -29,6 +29,7 @@ internal sealed class CallerLimits : IDisposable
         {
             LargestAnswerBytes = Math.Min(memory.SharedBy(settings.Datacenters.Count).ResponseBytes, MaxAnswerBytes),
             MaxOpenRequests = memory.Connections,
+            AllowedHosts = [.. settings.AllowedHosts, .. settings.Datacenters.Select(static each => each.PublicHttp?.IdnHost).OfType<string>()],
             CorsOrigins = settings.CorsOrigins,
             OpenId = settings.OpenId.Default,
             OpenIdIssuers = settings.OpenId.Others,

@@ -7,16 +7,17 @@ namespace OrleansStore.Silo.Settings;
 /// <summary>Reads the settings of access control.</summary>
 internal static class AccessBinder
 {
-    // The fronts whose clients send tokens. An S3 client sends only signatures.
-    private static readonly SettingDefinition[] TokenFronts = [SettingDefinitions.Consul, SettingDefinitions.Etcd];
+    // The fronts whose clients send tokens. A presigned URL of S3 is one too.
+    private static readonly SettingDefinition[] TokenFronts = [SettingDefinitions.Consul, SettingDefinitions.Etcd, SettingDefinitions.S3];
+    private static readonly SettingDefinition[] Listeners = [SettingDefinitions.Http, SettingDefinitions.ConsulDns, .. TokenFronts];
 
     /// <summary>Returns the options, apart from those that depend on the HTTP address of a datacenter.</summary>
-    public static AccessControlOptions Bind(ValueReader values)
+    public static AccessControlOptions Bind(RawSettings raw)
     {
-        var defaults = new AccessControlOptions();
-        return new AccessControlOptions
+        var values = new ValueReader(raw);
+        var defaults = values.OneOf<AccessMode>(SettingDefinitions.Access) is { } mode ? new AccessControlOptions { Mode = mode } : new();
+        return defaults.ListeningOn(Listeners.SelectMany(setting => FindAddress(raw, setting))) with
         {
-            Mode = values.OneOf<AccessMode>(SettingDefinitions.Access) ?? defaults.Mode,
             Grace = values.Duration(SettingDefinitions.AccessGrace, AccessControlOptions.MaxGrace) ?? defaults.Grace,
             RootTokenFile = values.Text(SettingDefinitions.RootTokenFile),
             AuditLogFile = values.Text(SettingDefinitions.AuditLog),
@@ -26,10 +27,10 @@ internal static class AccessBinder
     /// <summary>Determines who can reach the fronts that take tokens. Their own binders report an invalid address.</summary>
     /// <param name="raw">The raw values.</param>
     /// <param name="isEncrypted">Whether they serve TLS, or the operator has stated that a proxy does.</param>
-    public static HttpExposure ExposureOfFronts(RawSettings raw, bool isEncrypted) => TokenFronts.Max(front =>
-        raw.Find(front) is { } value && PeerEndpoint.TryParse(value.Text, out var endpoint) && IPAddress.TryParse(endpoint.Host, out var listened)
-            ? ExposureOf(listened, advertised: null, isEncrypted)
-            : HttpExposure.Loopback);
+    public static HttpExposure ExposureOfFronts(RawSettings raw, bool isEncrypted) => TokenFronts.SelectMany(front => FindAddress(raw, front))
+        .Select(address => ExposureOf(IPAddress.Parse(address.Host), advertised: null, isEncrypted))
+        .DefaultIfEmpty(HttpExposure.Loopback)
+        .Max();
 
     /// <summary>Determines who can reach a datacenter's HTTP API.</summary>
     /// <param name="listened">The address that it listens on.</param>
@@ -39,4 +40,7 @@ internal static class AccessBinder
         !IPAddress.IsLoopback(listened) ? (isEncrypted ? HttpExposure.Encrypted : HttpExposure.PlainText)
         : advertised is { IsLoopback: false } ? HttpExposure.Encrypted
         : HttpExposure.Loopback;
+
+    private static PeerEndpoint[] FindAddress(RawSettings raw, SettingDefinition setting) =>
+        raw.Find(setting) is { } value && PeerEndpoint.TryParse(value.Text, out var endpoint) && IPAddress.TryParse(endpoint.Host, out _) ? [endpoint] : [];
 }

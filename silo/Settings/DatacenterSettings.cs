@@ -1,6 +1,5 @@
 using System.Net;
-using OrleansStore.Datacenters.Encryption;
-using OrleansStore.Datacenters.Links;
+using OrleansStore.Datacenters;
 using OrleansStore.Http.Hosting;
 
 namespace OrleansStore.Silo.Settings;
@@ -50,9 +49,6 @@ internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
     /// <summary>The engine's name, as <c>--engine</c> takes it.</summary>
     public abstract string EngineName { get; }
 
-    /// <summary>The certificate files for its peers.</summary>
-    public abstract PeerSecurityOptions PeerSecurity { get; }
-
-    /// <summary>The source of its master key.</summary>
-    public abstract EncryptionOptions Encryption { get; }
+    /// <summary>The options that both engines have.</summary>
+    public abstract DatacenterOptions Options { get; }
 }

@@ -1,6 +1,5 @@
 using System.Net;
-using OrleansStore.Datacenters.Encryption;
-using OrleansStore.Datacenters.Links;
+using OrleansStore.Datacenters;
 using OrleansStore.Embedded;
 
 namespace OrleansStore.Silo.Settings;
@@ -18,8 +17,5 @@ internal sealed record EmbeddedSettings(EmbeddedOptions Engine, IPEndPoint Http)
     public override string EngineName => "embedded";
 
     /// <inheritdoc/>
-    public override PeerSecurityOptions PeerSecurity => Engine.Security;
-
-    /// <inheritdoc/>
-    public override EncryptionOptions Encryption => Engine.Encryption;
+    public override DatacenterOptions Options => Engine.ToDatacenter();
 }

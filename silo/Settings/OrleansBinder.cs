@@ -83,6 +83,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
             _values.Gateways(SettingDefinitions.Remotes),
             clustering);
         settings.Engine.Store.SiblingWait = OrleansStoreOptions.DefaultSiblingWait;
+        settings.Engine.Store.NewStoreFile = _values.Text(SettingDefinitions.NewStoreFile);
         return settings;
     }
 
@@ -119,11 +120,11 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 Postgres = facts.Postgres,
                 Buckets = facts.Buckets,
                 BucketCount = facts.BucketCount,
-            AutomaticBuckets = facts.AutomaticBuckets,
+                AutomaticBuckets = facts.AutomaticBuckets,
                 Primary = facts.Primary,
                 Join = _values.Text(SettingDefinitions.Join),
                 Security = facts.Security,
-                Access = facts.Access,
+                Access = facts.Access.ListeningOn(new PeerEndpoint($"{address}", gateway)),
                 Storage = facts.Storage,
                 Blocks = facts.Blocks,
                 Backup = facts.Backup,

@@ -1,6 +1,5 @@
 using System.Net;
-using OrleansStore.Datacenters.Encryption;
-using OrleansStore.Datacenters.Links;
+using OrleansStore.Datacenters;
 using OrleansStore.Grains.Hosting;
 
 namespace OrleansStore.Silo.Settings;
@@ -17,8 +16,5 @@ internal sealed record OrleansSettings(OrleansDatacenterOptions Engine, IPEndPoi
     public override string EngineName => "orleans";
 
     /// <inheritdoc/>
-    public override PeerSecurityOptions PeerSecurity => Engine.Store.Security;
-
-    /// <inheritdoc/>
-    public override EncryptionOptions Encryption => Engine.Store.Encryption;
+    public override DatacenterOptions Options => Engine.Store.ToDatacenter(Engine.Store.Silo, Engine.Store.Join);
 }

@@ -23,7 +23,9 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition HttpClientAuthority = new(
         "HttpClientAuthority", "FILE", "The authorities (PEM) that sign client certificates. Clients may then use a certificate instead of a token.");
     public static readonly SettingDefinition HttpRequireClientCertificate = new(
-        "HttpRequireClientCertificate", string.Empty, "Refuse HTTP, S3, etcd and Consul connections without a certificate from --http-client-authority.");
+        "HttpRequireClientCertificate",
+        string.Empty,
+        "Refuse HTTP, S3, etcd and Consul connections without a certificate from --http-client-authority. Default: true with --access off.");
     public static readonly SettingDefinition InsecureHttp = new(
         "InsecureHttp", string.Empty, "Allow access control beyond loopback without a certificate, behind a proxy that provides TLS.");
     public static readonly SettingDefinition S3 = new(
@@ -47,7 +49,13 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition Access = new(
         "Access",
         "MODE",
-        "The least strict access mode: off, audit or on. A stricter mode than the store's raises it; only `ostore access mode` lowers it. Default: off.");
+        "The least strict access mode: off, audit or on. A stricter mode than the store's raises it; only `ostore access mode` lowers it. " +
+        "Beyond loopback, the server starts only in mode on, or with an explicit off. Default: the mode of the store, which begins as off.");
+    public static readonly SettingDefinition AllowedHosts = new(
+        "AllowedHosts",
+        "NAME,…",
+        "The host names under which an open store serves plain HTTP, such as store.example.com or *.internal. " +
+        "It always serves IP addresses, localhost and the host of --public-http.");
     public static readonly SettingDefinition AccessGrace = new(
         "AccessGrace", "TIME", "How long a datacenter that cannot confirm its users and roles still serves local requests, such as 10m or 0. Default: 1h.");
     public static readonly SettingDefinition RootTokenFile = new(
@@ -96,6 +104,11 @@ internal static class SettingDefinitions
         "SiloTimeout", "TIME", "How long a silo may be silent before its cluster evicts it. From 3s to 5m. Default: 15s, and 3s with --storage postgres.");
     public static readonly SettingDefinition Seed = new(
         "Seed", "HOST:PORT,…", "With --datacenter: join it as a further silo, through the gateways of up to 8 running ones. A restart needs no seed.");
+    public static readonly SettingDefinition NewStoreFile = new(
+        "NewStoreFile",
+        "FILE",
+        "Orleans, with --datacenter: an empty silo without --remotes or --seed founds a store only if this file exists, and then deletes it. " +
+        "Otherwise it waits for a sibling. Default: it founds one unless a sibling calls within 3 s.");
     public static readonly SettingDefinition Silo = new(
         "Silo", "NAME", "With --seed: the name of this silo, unique in the store. Default: the stored name, or a free one such as dc1-2.");
     public static readonly SettingDefinition PublicGateway = new(
@@ -113,6 +126,8 @@ internal static class SettingDefinitions
         "EncryptionKeyFile", "FILE", "Encrypt the data at rest with the master key in this file, from `ostore encryption new-key`. Cannot be undone.");
     public static readonly SettingDefinition EncryptionKeyCommand = new(
         "EncryptionKeyCommand", "COMMAND", "Like --encryption-key-file, but with a shell command that prints the master key within 30 s.");
+    public static readonly SettingDefinition AllowPlaintext = new(
+        "AllowPlaintext", string.Empty, "Let an empty silo without a master key join an encrypted store, in order to turn encryption off.");
     public static readonly SettingDefinition Blocks = new(
         "Blocks",
         "DIR,…",
@@ -188,10 +203,10 @@ internal static class SettingDefinitions
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority, HttpRequireClientCertificate,
-        InsecureHttp, S3, S3Domain, S3Key, S3PublicBuckets, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
-        Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
-        InsecurePeers, Engine, SiloPort, GatewayPort, Seed, Silo, PublicGateway, Silos, Capacity, SiloAbsence,
-        Advertise, Remotes, Clustering, SiloTimeout, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
+        InsecureHttp, S3, S3Domain, S3Key, S3PublicBuckets, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AllowedHosts, AccessGrace, RootTokenFile,
+        AuditLog, Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
+        InsecurePeers, Engine, SiloPort, GatewayPort, Seed, NewStoreFile, Silo, PublicGateway, Silos, Capacity, SiloAbsence,
+        Advertise, Remotes, Clustering, SiloTimeout, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand, AllowPlaintext,
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold, CheckNetworks,
         Blocks, DiskReserve, MemoryLimit, WriteBuffer, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OidcIssuers, OidcAuthorities, OidcKeyFiles,

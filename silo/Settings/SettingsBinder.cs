@@ -23,14 +23,15 @@ internal sealed class SettingsBinder
     private static readonly SettingDefinition[] OnlyForOne =
         [SettingDefinitions.Http, SettingDefinitions.PublicHttp, SettingDefinitions.Peer, SettingDefinitions.Peers,
         SettingDefinitions.Join, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering, SettingDefinitions.SiloTimeout,
-        SettingDefinitions.Seed, SettingDefinitions.Silo, SettingDefinitions.PublicGateway];
+        SettingDefinitions.Seed, SettingDefinitions.Silo, SettingDefinitions.PublicGateway, SettingDefinitions.NewStoreFile];
 
     private static readonly SettingDefinition[] OnlyForThree = [SettingDefinitions.HttpPort, SettingDefinitions.PeerPort, SettingDefinitions.Silos];
     private static readonly SettingDefinition[] OnlyForEmbedded = [SettingDefinitions.Peer, SettingDefinitions.Peers, SettingDefinitions.PeerPort];
 
     private static readonly SettingDefinition[] OnlyForOrleans =
         [SettingDefinitions.SiloPort, SettingDefinitions.GatewayPort, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering,
-        SettingDefinitions.SiloTimeout, SettingDefinitions.Seed, SettingDefinitions.Silo, SettingDefinitions.PublicGateway, SettingDefinitions.Silos];
+        SettingDefinitions.SiloTimeout, SettingDefinitions.Seed, SettingDefinitions.Silo, SettingDefinitions.PublicGateway, SettingDefinitions.Silos,
+        SettingDefinitions.NewStoreFile];
 
     private readonly RawSettings _raw;
     private readonly ValueReader _values;
@@ -74,7 +75,7 @@ internal sealed class SettingsBinder
                 ScrubInterval = _values.Duration(SettingDefinitions.RecordScrubInterval, TimeSpan.FromDays(30)) ?? new SiloOptions().ScrubInterval,
             })
         {
-            Access = AccessBinder.Bind(_values) with { Http = AccessBinder.ExposureOfFronts(raw, IsEncrypted) },
+            Access = AccessBinder.Bind(raw) with { Http = AccessBinder.ExposureOfFronts(raw, IsEncrypted) },
             AutomaticBuckets = hasAutomaticBuckets,
             Blocks = BlocksBinder.Bind(raw),
             Backup = BackupBinder.Bind(raw),
@@ -82,6 +83,7 @@ internal sealed class SettingsBinder
             {
                 KeyFile = _values.Text(SettingDefinitions.EncryptionKeyFile),
                 KeyCommand = _values.Text(SettingDefinitions.EncryptionKeyCommand),
+                AllowsPlaintext = _values.Switch(SettingDefinitions.AllowPlaintext),
             },
         };
     }
@@ -121,6 +123,7 @@ internal sealed class SettingsBinder
             LogFormat = format,
             DataDirectory = _facts.Postgres is null ? _facts.DataDirectory : null,
             CorsOrigins = _values.WebOrigins(SettingDefinitions.CorsOrigins) ?? [],
+            AllowedHosts = _values.HostNames(SettingDefinitions.AllowedHosts) ?? [],
             CheckNetworks = _values.Networks(SettingDefinitions.CheckNetworks) ?? [],
             OpenId = OpenIdBinder.Bind(_raw),
         };

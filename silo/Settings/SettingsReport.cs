@@ -36,8 +36,8 @@ internal static class SettingsReport
 
         yield return Line("  data", data is null ? "PostgreSQL" : Path.GetFullPath(Path.Combine(data, datacenter.Datacenter)));
         yield return Line("  TLS for clients", OnOrOff(datacenter.Tls is not null));
-        yield return Line("  TLS for peers", OnOrOff(datacenter.PeerSecurity.IsTls));
-        yield return Line("  encryption at rest", OnOrOff(datacenter.Encryption.IsOn));
+        yield return Line("  TLS for peers", OnOrOff(datacenter.Options.Security.IsTls));
+        yield return Line("  encryption at rest", OnOrOff(datacenter.Options.Encryption.IsOn));
     }
 
     private static string OnOrOff(bool isOn) => isOn ? "on" : "off";

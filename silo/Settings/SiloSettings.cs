@@ -16,6 +16,9 @@ internal sealed record SiloSettings(IReadOnlyList<DatacenterSettings> Datacenter
     /// <summary>The web origins whose pages may call the store.</summary>
     public IReadOnlyList<string> CorsOrigins { get; init; } = [];
 
+    /// <summary>The host names under which the store is served while access control is not on.</summary>
+    public IReadOnlyList<string> AllowedHosts { get; init; } = [];
+
     /// <summary>The networks that the HTTP and TCP checks of services may call.</summary>
     public IReadOnlyList<IPNetwork> CheckNetworks { get; init; } = [];
 

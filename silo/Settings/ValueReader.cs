@@ -87,6 +87,14 @@ internal sealed class ValueReader(RawSettings raw)
             ? origins
             : null);
 
+    /// <summary>Host names, separated by commas.</summary>
+    public string[]? HostNames(SettingDefinition definition) => Read(
+        definition,
+        "must be host names without a scheme or port, separated by commas, such as store.example.com,*.internal",
+        static text => text.Split(',', StringSplitOptions.TrimEntries) is var names && new HttpFacadeOptions { AllowedHosts = names }.FindErrors().Count == 0
+            ? names
+            : null);
+
     /// <summary>Networks in CIDR notation. A short form such as <c>10/8</c> is refused, because the parser would read it as another network.</summary>
     public IPNetwork[]? Networks(SettingDefinition definition) => Read(
         definition,

@@ -57,6 +57,12 @@ internal sealed class ConsulFront : RequestSkeleton<ConsulRequest>, IDisposable
 
     protected override async ValueTask<bool> EnterAsync(ConsulRequest exchange)
     {
+        _front.Facade.Pages.RequireKnownHost(exchange.Http.Request);
+        if (WebPageGuard.IsForeignWrite(exchange.Http.Request))
+        {
+            throw new StoreException(ErrorCode.Forbidden, "Web pages cannot write through the Consul port. Use the HTTP API.");
+        }
+
         var (route, call) = exchange.Found!.Value;
         if (!route.IsPublic)
         {
@@ -76,6 +82,7 @@ internal sealed class ConsulFront : RequestSkeleton<ConsulRequest>, IDisposable
         }
 
         call.Query.Validate();
+        call.Query.RefuseOtherGuards(route.Guards);
         _ = call.RequireDatacenter(call.Query.Text("dc"));
         return true;
     }

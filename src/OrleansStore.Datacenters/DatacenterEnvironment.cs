@@ -46,6 +46,9 @@ internal sealed record DatacenterEnvironment(TimeProvider Time, ILogger Logger)
     /// <summary>The release of this program and the feature levels that it supports. Tests substitute older releases.</summary>
     public ProgramRelease Program { get; init; } = ProgramRelease.Current;
 
+    /// <summary>Whether the silo has a master key, or may do without one. The start sets it from the options.</summary>
+    public PlaintextRule Plaintext { get; init; }
+
     /// <summary>The running operations on the data folder, without those on blocks.</summary>
     public DiskActivity FolderActivity { get; } = new();
 

@@ -186,6 +186,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     internal static async Task<StoreDatacenter> StartAsync(
         DatacenterOptions options, Func<DatacenterMap, Task<IPeerTransport>> listen, IActivationGate gate, DatacenterEnvironment environment)
     {
+        environment = environment with { Plaintext = options.Encryption.Rule };
         var keys = await EncryptionStartup.ReadKeysAsync(options, environment);
         IDataDirectory home = options.Postgres is { } connectionString
             ? await PostgresDataDirectory.OpenAsync(options, connectionString, isShared: false, environment)
@@ -217,7 +218,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentNullException.ThrowIfNull(loggers);
         ArgumentNullException.ThrowIfNull(time);
-        var environment = CreateEnvironment(options, loggers, time);
+        var environment = CreateEnvironment(options, loggers, time) with { Plaintext = options.Encryption.Rule };
         var connectionString = options.Postgres
             ?? throw new ArgumentException("Several silos in one datacenter need a shared database. Set a PostgreSQL connection string.", nameof(options));
         var keys = await EncryptionStartup.ReadKeysAsync(options, environment);

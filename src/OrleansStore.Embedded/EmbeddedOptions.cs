@@ -103,7 +103,7 @@ public sealed class EmbeddedOptions
         Primary = Primary,
         Join = Join,
         Security = Security,
-        Access = Access,
+        Access = Access.ListeningOn(Listen is { } listen ? [listen] : Peers.Where(peer => peer.Key == Datacenter).Select(static peer => peer.Value)),
         Links = Links,
         Storage = Storage,
         Blocks = Blocks,

@@ -1,9 +1,12 @@
+using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Datacenters;
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
@@ -11,9 +14,9 @@ using OrleansStore.Datacenters.Silos;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files.Keeping.Hosting;
+using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Backups;
 using OrleansStore.Grains.Balancing;
-using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Clustering;
 using OrleansStore.Grains.Hosting;
@@ -79,15 +82,30 @@ internal sealed partial class StoreEngine(
     /// <summary>The access control of this silo; null before the store has started.</summary>
     public AccessControl? Access => _datacenter?.Store.FindAccessControl();
 
-    public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(nameof(StoreEngine), Stage, StartAsync, StopAsync);
+    public void Participate(ISiloLifecycle lifecycle)
+    {
+        lifecycle.Subscribe(nameof(OrleansStoreOptions), ServiceLifecycleStage.First, _ => CheckAsync());
+        lifecycle.Subscribe(nameof(StoreEngine), Stage, StartAsync, StopAsync);
+    }
 
-    private async Task StartAsync(CancellationToken cancellationToken)
+    /// <summary>Checks the options before the silo opens a port or joins its cluster.</summary>
+    private Task CheckAsync()
     {
         if (_options.Validate() is { Count: > 0 } mistakes)
         {
             throw new ArgumentException(string.Join(' ', mistakes));
         }
 
+        // UseTls leaves no other trace than its middleware, which cannot be inspected.
+        var hasMiddleware = services.GetServices<IConfigureOptions<SiloConnectionOptions>>().Any();
+        var ports = ListPorts(services.GetRequiredService<IOptions<EndpointOptions>>().Value).ToList();
+        _options.Access = _options.Access.ListeningOn(ports) with { HasOpenSiloPorts = !hasMiddleware && ports.Exists(static port => !port.IsLoopback) };
+        ExposureCheck.RequireOfFolder(_options.ToDatacenter(_options.Silo, _options.Join));
+        return Task.CompletedTask;
+    }
+
+    private async Task StartAsync(CancellationToken cancellationToken)
+    {
         // Resolve the cluster here instead of in the constructor, because it depends on this engine.
         var cluster = services.GetRequiredService<ISiloCluster>();
         var start = services.GetRequiredService<SiloStart>();
@@ -119,7 +137,8 @@ internal sealed partial class StoreEngine(
             _finder?.Start(_work);
             (_datacenter, _gateways) = (datacenter, gateways);
             datacenter.Backups.RunSchedules(new BackupGrains(services.GetRequiredService<IGrainFactory>()), BackupGrains.ReminderTimeout);
-            _ = Task.Factory.StartNew(() => WatchAsync(datacenter), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
+            var permit = services.GetRequiredService<NewStorePermit>();
+            _ = Task.Factory.StartNew(() => WatchAsync(datacenter, permit), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
         }
         catch
         {
@@ -129,6 +148,14 @@ internal sealed partial class StoreEngine(
 
         Task<IPeerTransport> ListenAsync(DatacenterMap map) =>
             Task.FromResult<IPeerTransport>(new GatewayTransport(map, gateways, streams, new CryptographicRandomSource()));
+    }
+
+    /// <summary>Lists the addresses on which Orleans listens. Every program that reaches one of them can call the store.</summary>
+    private static IEnumerable<PeerEndpoint> ListPorts(EndpointOptions ports)
+    {
+        (IPEndPoint? Listening, int Port)[] all = [(ports.GatewayListeningEndpoint, ports.GatewayPort), (ports.SiloListeningEndpoint, ports.SiloPort)];
+        return all.Where(static each => each.Listening is not null || each.Port != 0)
+            .Select(each => new PeerEndpoint($"{each.Listening?.Address ?? ports.AdvertisedIPAddress}", each.Listening?.Port ?? each.Port));
     }
 
     /// <summary>Registers the silo with a seed if it must, and returns the settings with which its store starts.</summary>
@@ -208,12 +235,18 @@ internal sealed partial class StoreEngine(
     }
 
     /// <summary>
-    /// Stops the application if the store cannot continue. Otherwise the silo would appear alive and be assigned buckets that it cannot serve.
+    /// Uses up the permit once there is a store. Stops the application if the store cannot continue, or the silo would appear alive and be assigned buckets.
     /// </summary>
-    private async Task WatchAsync(StoreDatacenter datacenter)
+    private async Task WatchAsync(StoreDatacenter datacenter, NewStorePermit permit)
     {
         try
         {
+            await Task.WhenAny(datacenter.Uplink.Formed, datacenter.Completion);
+            if (datacenter.Uplink.Formed.IsCompletedSuccessfully)
+            {
+                permit.Use();
+            }
+
             await datacenter.Completion;
         }
         catch (Exception reason)
@@ -233,6 +266,7 @@ internal sealed partial class StoreEngine(
 
         try
         {
+            await services.GetRequiredService<ApplicationGrains>().DeactivateAsync(cancellationToken);
             await _work!.StopAsync();
 
             // A cancelled stop ends at once, without cleaning up.

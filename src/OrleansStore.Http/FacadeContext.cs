@@ -5,6 +5,7 @@ using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Replies;
 using OrleansStore.Service;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http;
 
@@ -34,6 +35,9 @@ internal sealed record FacadeContext(IStoreService Store, HttpFacadeOptions Opti
 
     /// <summary>Which pages of other origins may call the store; null if none may.</summary>
     public CrossOriginPolicy? Cors { get; } = Options.CorsOrigins.Count > 0 ? new(Options.CorsOrigins) : null;
+
+    /// <summary>The protection of an open store against web pages.</summary>
+    public WebPageGuard Pages { get; } = new(Store.FindAccessControl(), Options.AllowedHosts);
 
     /// <summary>The admission slots for requests to the store. Each front has its own, so a stalled keyspace of one does not block the others.</summary>
     public RequestGate Requests { get; } = new(Options.MaxConcurrentRequests);

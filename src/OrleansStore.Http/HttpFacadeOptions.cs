@@ -85,6 +85,12 @@ public sealed record HttpFacadeOptions
     /// <summary>The origins whose pages may read and write from a browser, such as <c>https://app.example.com</c>, or <c>*</c>. Default: none.</summary>
     public IReadOnlyList<string> CorsOrigins { get; init; } = [];
 
+    /// <summary>
+    /// The host names under which the store serves plain HTTP while access control is not on, such as <c>store.example.com</c> or <c>*.internal</c>.
+    /// It always serves IP addresses and <c>localhost</c>. Any other name could belong to a web page (DNS rebinding). Default: none.
+    /// </summary>
+    public IReadOnlyList<string> AllowedHosts { get; init; } = [];
+
     /// <summary>Whether the .NET client may send many requests at a time over one upgraded connection. Default false; the store's own servers set it.</summary>
     /// <remarks>The middleware of your application then sees only the request that opens such a connection. The store still checks each request.</remarks>
     public bool AllowsMultiplexing { get; init; }
@@ -171,6 +177,8 @@ public sealed record HttpFacadeOptions
         errors.AddRange(OpenIdOptions.FindConflicts(nameof(OpenIdIssuers), AllOpenIdIssuers));
         errors.AddRange(CorsOrigins.Where(static origin => !CrossOriginPolicy.IsOrigin(origin)).Select(static origin =>
             $"{nameof(CorsOrigins)} has '{origin}'; an origin is * or an http or https address without a path, such as https://app.example.com."));
+        errors.AddRange(AllowedHosts.Where(static name => !WebPageGuard.IsHostPattern(name)).Select(static name =>
+            $"{nameof(AllowedHosts)} has '{name}'; write a host name in ASCII without a scheme or port, such as store.example.com or *.internal."));
 
         // A limit that no request can reach because of another limit is a configuration error.
         var smallestJson = (4L * MaxValueBytes / 3) + (16 * 1024);

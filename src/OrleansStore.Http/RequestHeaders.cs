@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
@@ -115,19 +114,11 @@ internal static class RequestHeaders
     }
 
     /// <summary>Refuses cross-site writes from a browser. A foreign page must not be able to use its visitor's network access to the store.</summary>
-    /// <returns>The problem, or null if there is none. Only browsers send the header.</returns>
-    public static Problem? RefuseOtherSites(Exchange exchange)
-    {
-        if (HttpMethods.IsGet(exchange.Method) || exchange.IsHead)
-        {
-            return null;
-        }
-
-        string? site = exchange.Headers[HeaderNames.FetchSite];
-        return site is null or "none" or "same-origin" || exchange.Facade.Cors?.Allows(exchange.Http) == true
-            ? null
-            : new Problem(ProblemTypes.Forbidden, "Writes from pages of other sites are refused. To allow a site, add it to --cors-origins.");
-    }
+    /// <returns>The problem, or null if there is none.</returns>
+    public static Problem? RefuseOtherSites(Exchange exchange) =>
+        WebPageGuard.IsForeignWrite(exchange.Http.Request) && exchange.Facade.Cors?.Allows(exchange.Http) != true
+            ? new Problem(ProblemTypes.Forbidden, "Writes from pages of other sites are refused. To allow a site, add it to --cors-origins.")
+            : null;
 
     /// <summary>
     /// Removes one pair of enclosing quotes from an idempotency key. They are structured header syntax (RFC 9651, section 3.3.3), not part of the key.

@@ -129,6 +129,7 @@ internal sealed class StoreFacade : RequestSkeleton<Exchange>, IDisposable
             throw new StoreException(ErrorCode.Unavailable, NoConnections, isTransient: true);
         }
 
+        _context.Pages.RequireKnownHost(exchange.Http.Request);
         if (_context.Cors?.Apply(exchange.Http) == true)
         {
             await UnreadBody.LeaveAsync(exchange, _context.Options.DrainLimitBytes);

@@ -41,7 +41,8 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
     public S3Front(IStoreService store, S3Options options, TimeProvider time, ILogger logger)
         : base("S3")
     {
-        (_facade, _options) = (new FacadeContext(store, options.Limits, time, logger), options);
+        string[] hosts = [.. options.Limits.AllowedHosts, .. options.Domains, .. options.Domains.Select(static name => $"*.{name}")];
+        (_facade, _options) = (new FacadeContext(store, options.Limits with { AllowedHosts = hosts }, time, logger), options);
         (_domains, _addressing) = (new S3Domains(options.Domains), new AddressingGuard(time));
         _encryption = new StoreEncryption(store, options.IsEncrypted, time);
         _recentSettings = new RecentSettings(time);
@@ -96,6 +97,8 @@ internal sealed class S3Front : RequestSkeleton<S3Request>, IDisposable
         await ReadSignatureAsync(exchange);
         if (exchange.Signature is null && await TryEnterAsPublicAsync(exchange))
         {
+            // All other requests to an open store need a signature, which no web page can make.
+            _facade.Pages.RequireKnownHost(exchange.Http.Request);
             return true;
         }
 

@@ -89,7 +89,7 @@ public sealed class ProxyTests(ReplicatedStoreFixture real) : IClassFixture<Repl
         await using var proxy = await ReverseProxy.StartAsync(program, real.Addresses);
         using var connection = new TcpClient();
         await connection.ConnectAsync(proxy.Address.Host, proxy.Address.Port);
-        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"POST /v1/locks/{_prefix} HTTP/1.1\r\nHost: store\r\n\r\n"));
+        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"POST /v1/locks/{_prefix} HTTP/1.1\r\nHost: localhost\r\n\r\n"));
 
         using var reader = new StreamReader(connection.GetStream());
         Assert.StartsWith("HTTP/1.1 201", await reader.ReadLineAsync());

@@ -66,7 +66,7 @@ public sealed class ConnectionTests : IAsyncLifetime
         var reply = await _raw.ExchangeAsync($"{request}\nExpect: 100-continue");
         reply.AssertProblem(status, code);
         Assert.Equal("close", reply.Header("Connection"));
-        await _raw.SendAsync("PUT /v1/kv/late HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\nhi");
+        await _raw.SendAsync("PUT /v1/kv/late HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\nhi");
         Assert.True(await _raw.EndsAsync());
         Assert.Equal(404, (await _host.GetAsync("/v1/kv/late")).Status);
     }
@@ -86,8 +86,8 @@ public sealed class ConnectionTests : IAsyncLifetime
 
         // The body is under way, so nobody can tell it from a next request: it must not be taken for one.
         await _raw.SendAsync(
-            "PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2000\r\n\r\n"
-            + "PUT /v1/kv/smuggled HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n");
+            "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 2000\r\n\r\n"
+            + "PUT /v1/kv/smuggled HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n");
         var reply = await _raw.ReadAsync();
         reply.AssertProblem(413, "value-too-large");
         Assert.Equal("close", reply.Header("Connection"));
@@ -144,7 +144,7 @@ public sealed class ConnectionTests : IAsyncLifetime
         await ExpectSilenceAsync();
 
         // The answer comes while the caller still sends: within the drain timeout, not at the end of the body.
-        await _raw.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n" + Chunks(1100)[..^5]);
+        await _raw.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n" + Chunks(1100)[..^5]);
         (await _raw.ReadAsync()).AssertProblem(413, "value-too-large");
         Assert.True(await _raw.IsClosedAsync());
     }
@@ -191,7 +191,7 @@ public sealed class ConnectionTests : IAsyncLifetime
     [Fact]
     public async Task TruncatedBody_WritesNothing()
     {
-        await _raw.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nabc");
+        await _raw.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\nabc");
         _raw.FinishSending();
         Assert.True(await _raw.EndsAsync());
         Assert.Equal(404, (await _host.GetAsync("/v1/kv/a")).Status);
@@ -220,7 +220,8 @@ public sealed class ConnectionTests : IAsyncLifetime
     public async Task PipelinedRequests_AreAnsweredInOrder()
     {
         await _raw.SendAsync(string.Concat(Enumerable.Range(0, 20).Select(i =>
-            $"PUT /v1/kv/p{i} HTTP/1.1\r\nHost: x\r\nContent-Length: {(i % 3 == 0 ? Limit + 1 : 1)}\r\n\r\n{new string('x', i % 3 == 0 ? Limit + 1 : 1)}")));
+            $"PUT /v1/kv/p{i} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {(i % 3 == 0 ? Limit + 1 : 1)}\r\n\r\n"
+            + $"{new string('x', i % 3 == 0 ? Limit + 1 : 1)}")));
         for (var i = 0; i < 20; i++)
         {
             var reply = await _raw.ReadAsync();

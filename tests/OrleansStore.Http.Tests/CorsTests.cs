@@ -66,5 +66,37 @@ public sealed class CorsTests
     public void Options_AreRefused_WhenAnOriginIsNotValid(string origin) =>
         Assert.Contains($"'{origin}'", Assert.Single(new HttpFacadeOptions { CorsOrigins = [App, origin] }.FindErrors()), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("http://page.example", 403)]
+    [InlineData("http://192.0.2.1:8080", 403)]
+    [InlineData("null", 403)]
+    [InlineData("http://192.0.2.1:5101", 201)]
+    [InlineData(App, 201)]
+    public async Task Write_IsJudgedByItsOrigin_IfTheBrowserSendsNoFetchMetadata(string origin, int status)
+    {
+        await using var host = await StartAsync(App);
+
+        Assert.Equal(status, (await host.PutAsync("a", "1", ("Host", "192.0.2.1:5101"), ("Origin", origin))).Status);
+    }
+
+    [Theory]
+    [InlineData("page.example:5101", 403)]
+    [InlineData("localhost.page.example", 403)]
+    [InlineData("127.0.0.1.page.example", 403)]
+    [InlineData("notstore.example", 403)]
+    [InlineData("internal", 403)]
+    [InlineData("LOCALHOST.:5101", 404)]
+    [InlineData("app.localhost", 404)]
+    [InlineData("[::1]:5101", 404)]
+    [InlineData("192.0.2.1", 404)]
+    [InlineData("store.example:80", 404)]
+    [InlineData("dc1.internal", 404)]
+    public async Task OpenStore_ServesOnlyAddresses_AndKnownNames(string name, int status)
+    {
+        await using var host = await TestHost.StartAsync(options: new HttpFacadeOptions { AllowedHosts = ["store.example", "*.internal"] });
+
+        Assert.Equal(status, (await host.GetAsync("/v1/kv/a", ("Host", name))).Status);
+    }
+
     private static Task<TestHost> StartAsync(params string[] origins) => TestHost.StartAsync(options: new HttpFacadeOptions { CorsOrigins = origins });
 }

@@ -280,7 +280,7 @@ public sealed class ErrorTests : IAsyncLifetime
         };
         using (var raw = await _host.ConnectAsync())
         {
-            await raw.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n");
+            await raw.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n");
             await entered.Task.WaitAsync(TimeSpan.FromMinutes(1));
         }
 

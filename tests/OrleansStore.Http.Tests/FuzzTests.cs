@@ -117,7 +117,7 @@ public sealed partial class FuzzTests
         var answer = new StringBuilder();
         try
         {
-            await stream.WriteAsync((byte[])[.. bytes, .. "GET /health/live HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"u8]);
+            await stream.WriteAsync((byte[])[.. bytes, .. "GET /health/live HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"u8]);
             if (!await ReadToEndAsync(stream, answer, TimeSpan.FromSeconds(1)))
             {
                 tcp.Client.Shutdown(SocketShutdown.Send);

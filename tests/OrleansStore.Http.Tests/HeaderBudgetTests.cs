@@ -56,7 +56,7 @@ public sealed class HeaderBudgetTests
         await using var host = await StartAsync(new HeaderBudget(0));
         using var connection = await host.ConnectAsync();
 
-        await connection.SendAsync($"PUT {path} HTTP/1.1\r\nHost: x\r\nContent-Length: 20000\r\n\r\n{new string('b', 20_000)}");
+        await connection.SendAsync($"PUT {path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 20000\r\n\r\n{new string('b', 20_000)}");
 
         Assert.InRange((await connection.ReadAsync()).Status, 201, 404);
         Assert.Equal(200, (await connection.ExchangeAsync(Small)).Status);

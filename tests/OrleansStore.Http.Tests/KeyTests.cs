@@ -70,7 +70,7 @@ public sealed class KeyTests : IAsyncLifetime
     [Fact]
     public async Task Key_MayComeInAbsoluteForm()
     {
-        var reply = await _raw.ExchangeAsync("PUT http://x/v1/kv/a/../abs HTTP/1.1\nContent-Length: 1", "v");
+        var reply = await _raw.ExchangeAsync("PUT http://localhost/v1/kv/a/../abs HTTP/1.1\nContent-Length: 1", "v");
         Assert.Equal(201, reply.Status);
         Assert.Equal("a/../abs", reply.Member("key"));
     }
@@ -153,7 +153,7 @@ public sealed class KeyTests : IAsyncLifetime
     [Fact]
     public async Task EscapedZero_IsRefusedInAPath()
     {
-        await _raw.SendAsync("GET /v1/kv/a%00 HTTP/1.1\r\nHost: x\r\n\r\n");
+        await _raw.SendAsync("GET /v1/kv/a%00 HTTP/1.1\r\nHost: localhost\r\n\r\n");
         Assert.Equal(400, (await _raw.ReadAsync()).Status);
     }
 

@@ -345,6 +345,7 @@ public sealed class OperationsTests(HostFixture fixture) : IClassFixture<HostFix
             StalledAnswerTimeout = TimeSpan.Zero,
             MaxSeriesPerMetric = 0,
             CorsOrigins = ["no origin"],
+            AllowedHosts = ["no host"],
             OpenId = new("no issuer", "store"),
             OpenIdIssuers = [new("no issuer", "store")],
             MaxAuthenticationFailures = 0,

@@ -36,7 +36,7 @@ public sealed class RoutingTests
             ("/v1/keyspaces/", "/v1/keyspaces/{name}"),
             ("/v1/keyspaces/default/locks/a/keep-alive", "/v1/locks/{name}/keep-alive"),
             ("/v1/keyspaces/default/status", "/v1/status"),
-            ("http://x/v1/status", "/v1/status"),
+            ("http://localhost/v1/status", "/v1/status"),
             ("/v1/keyspaces/default/", null),
             ("/v1/keyspaces/default/topology", null),
             ("/v1/keyspaces/default/keyspaces/default", null),

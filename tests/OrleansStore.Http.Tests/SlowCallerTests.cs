@@ -33,7 +33,7 @@ public sealed class SlowCallerTests
         {
             slow.Add(await host.ConnectAsync());
             await slow[i].SendAsync(
-                $"PUT /v1/kv/slow{i} HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 100)}");
+                $"PUT /v1/kv/slow{i} HTTP/1.1\r\nHost: localhost\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 100)}");
         }
 
         // Each holds four times what has come, rounded down to a power of two.
@@ -52,7 +52,7 @@ public sealed class SlowCallerTests
         using var slower = await host.ConnectAsync();
 
         // Only the last byte is missing, so each body reserves its whole length, in whatever pieces it arrives.
-        var rest = $"HTTP/1.1\r\nHost: x\r\nContent-Length: 30000\r\n\r\n{new string('x', 29_999)}";
+        var rest = $"HTTP/1.1\r\nHost: localhost\r\nContent-Length: 30000\r\n\r\n{new string('x', 29_999)}";
         await slower.SendAsync($"PUT /v1/kv/slower {rest}");
         await Until.TrueAsync("the first body is awaited", () => shared.Bodies is { Arriving: 1, Used: 30_000 });
         time.Advance(BodyBudget.Grace);
@@ -79,7 +79,7 @@ public sealed class SlowCallerTests
     {
         await using var host = await TestHost.StartAsync(options: new HttpFacadeOptions { MaxConcurrentRequests = 1 });
         using var slow = await host.ConnectAsync();
-        await slow.SendAsync("PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\nx");
+        await slow.SendAsync("PUT /v1/kv/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\nx");
         await host.AwaitMetricAsync("orleansstore_http_in_flight{datacenter=\"dc1\"} 2");
         Assert.Equal(201, (await host.PutAsync("a", "1")).Status);
         await slow.SendAsync("y");
@@ -100,12 +100,12 @@ public sealed class SlowCallerTests
 
         var (slowOutput, otherOutput) = (new PausedOutput(), new PausedOutput());
         using var slow = await host.ConnectAsync(slowOutput);
-        await slow.SendAsync("GET /v1/kv?prefix=big&values=true HTTP/1.1\r\nHost: x\r\n\r\n");
+        await slow.SendAsync("GET /v1/kv?prefix=big&values=true HTTP/1.1\r\nHost: localhost\r\n\r\n");
         await slow.AwaitAnswerAsync();
 
         // Building a page takes 24 MiB. The first page holds 8 MiB and the second 6 MiB, so the third fits only after the first has ended early.
         using var other = await host.ConnectAsync(otherOutput);
-        await other.SendAsync("GET /v1/kv?prefix=big&values=true&limit=6 HTTP/1.1\r\nHost: x\r\n\r\n");
+        await other.SendAsync("GET /v1/kv?prefix=big&values=true&limit=6 HTTP/1.1\r\nHost: localhost\r\n\r\n");
         await other.AwaitAnswerAsync();
         time.Advance(AnswerBudget.Grace);
         Assert.Equal(8, (await host.GetAsync("/v1/kv?prefix=big&values=true")).Json["items"]!.AsArray().Count);
@@ -134,7 +134,7 @@ public sealed class SlowCallerTests
         await using var host = await TestHost.StartAsync(StoreOf(8 * Mebibyte), options);
         using (var slow = await host.ConnectAsync(new PausedOutput()))
         {
-            await slow.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: x\r\n\r\n");
+            await slow.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: localhost\r\n\r\n");
             await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"dc1\"} 8388608");
             (await host.GetAsync("/v1/kv/a")).AssertProblem(503, "throttled");
             Assert.Equal(200, (await host.GetAsync("/v1/status")).Status);
@@ -150,7 +150,7 @@ public sealed class SlowCallerTests
     {
         await using var host = await TestHost.StartAsync(StoreOf(8 * Mebibyte), new HttpFacadeOptions { StalledAnswerTimeout = TimeSpan.FromSeconds(1) });
         using var stalled = await host.ConnectAsync(new PausedOutput());
-        await stalled.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: x\r\n\r\n");
+        await stalled.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: localhost\r\n\r\n");
         await host.AwaitMetricAsync("orleansstore_http_answer_stalled_total{datacenter=\"dc1\"} 1");
         Assert.True(await stalled.EndsAsync());
         await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"dc1\"} 0");
@@ -178,7 +178,7 @@ public sealed class SlowCallerTests
     {
         await using var host = await TestHost.StartAsync(options: new HttpFacadeOptions { MaxOpenRequests = 1 });
         using var slow = await host.ConnectAsync();
-        await slow.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
+        await slow.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nOrleansStore-Timeout: 60000\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
         Assert.Equal(100, (await slow.ReadAsync()).Status);
 
         (await host.GetAsync("/v1/kv/a")).AssertProblem(503, "unavailable");
@@ -239,7 +239,7 @@ public sealed class SlowCallerTests
             use: app => app.Use(async (http, next) => ended.TrySetResult(await Record.ExceptionAsync(() => next(http)))));
         using (var caller = await host.ConnectAsync())
         {
-            await caller.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: x\r\n\r\n");
+            await caller.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: localhost\r\n\r\n");
             await entered.Task.WaitAsync(host.Client.Timeout);
         }
 

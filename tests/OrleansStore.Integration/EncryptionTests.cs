@@ -51,7 +51,7 @@ public sealed class EncryptionTests : IDisposable
         Encryption.WriteKey(_folder.Child("dc1.key"));
         Encryption.WriteKey(_folder.Child("dc2.key"));
         await using var cluster = await engine.StartAsync(
-            name => name == "dc3" ? "--buckets 8" : $"--buckets 8 --encryption-key-file {_folder.Child($"{name}.key")}");
+            name => name == "dc3" ? "--buckets 8 --allow-plaintext" : $"--buckets 8 --encryption-key-file {_folder.Child($"{name}.key")}");
         for (var i = 0; i < 24; i++)
         {
             var value = string.Concat(Enumerable.Repeat("secret-value", 40_000));

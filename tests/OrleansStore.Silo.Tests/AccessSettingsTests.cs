@@ -1,4 +1,6 @@
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Silo.Hosting;
+using OrleansStore.TestKit.Processes;
 
 namespace OrleansStore.Silo.Tests;
 
@@ -48,6 +50,52 @@ public sealed class AccessSettingsTests
     }
 
     [Theory]
+    [InlineData(Embedded + "--http 192.0.2.1:1")]
+    [InlineData(Embedded + "--http 127.0.0.1:1 --public-http https://dc1.example.com")]
+    [InlineData(Embedded + "--http 127.0.0.1:1 --peer 0.0.0.0:2 --insecure-peers")]
+    [InlineData(Orleans + "--http [::]:1")]
+    [InlineData(Orleans + "--http 127.0.0.1:1 --advertise 192.0.2.1 --insecure-peers")]
+    [InlineData("--s3 0.0.0.0:1")]
+    [InlineData("--etcd 0.0.0.0:1")]
+    [InlineData("--consul 0.0.0.0:1 --engine embedded")]
+    [InlineData("--consul-dns 0.0.0.0:1")]
+    public async Task OpenStore_IsRefusedBeyondLoopback_UnlessItIsChosen(string flags)
+    {
+        foreach (var mode in (string[])["", " --access audit"])
+        {
+            var failure = await CredentialCheck.FindFailureAsync(Reading.Settings(flags + mode), TimeProvider.System);
+            Assert.Equal(ExitCode.BadSettings, failure?.Code);
+            Assert.Matches(@"\n  ostore init store --datacenter dc1=\S+\n", failure?.Message);
+        }
+
+        Assert.Null(await CredentialCheck.FindFailureAsync(Reading.Settings($"{flags} --access off"), TimeProvider.System));
+    }
+
+    [Theory]
+    [InlineData("--access off", true)]
+    [InlineData("--access off --http-require-client-certificate=false", false)]
+    [InlineData("--access on", false)]
+    public void ClientAuthority_KeepsOtherClientsOut_OfAnOpenStore(string flags, bool isRequired) => Assert.Equal(
+        isRequired,
+        Reading.Settings($"--http-certificate a --http-key b --http-client-authority c {flags}").Datacenters[0].Tls?.RequireClientCertificate);
+
+    [Fact]
+    public void AuthorityOfThePeers_IsRefusedForClients_UnderAnyName()
+    {
+        using var folder = new TestFolder();
+        using var peers = new Certificates(folder.Path, "peers");
+        File.Copy(peers.Authority, folder.Child("copy.pem"));
+
+        var complaint = Reading.Complaint(
+            $"--http-certificate a --http-key b --http-client-authority {folder.Child("copy.pem")} " +
+            $"--peer-certificate c --peer-key d --peer-authority {peers.Authority}");
+
+        Assert.Contains("Use a separate authority", complaint, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--http 127.0.0.1:1 --s3 0.0.0.0:2 --access on", "without TLS")]
+    [InlineData("--http 127.0.0.1:1 --allowed-hosts https://a", "must be host names")]
     [InlineData("--http 0.0.0.0:1 --access on", "Set --http-certificate and --http-key, or --insecure-http")]
     [InlineData("--http 127.0.0.1:1 --access on --insecure-peers", "--insecure-peers gives full access")]
     [InlineData("--http 127.0.0.1:1 --access true", "it must be one of off, audit, on")]

@@ -8,6 +8,7 @@ namespace OrleansStore.Cli.Setup;
 internal static class ServerSettings
 {
     public const string FileName = "settings.json";
+    public const string NewStoreFile = "new-store";
 
     // The limit of the server.
     private const int MaxSeeds = 8;
@@ -62,6 +63,11 @@ internal static class ServerSettings
             settings["Seed"] = string.Join(',', seeds.Select(static other => other.PublicEndpoint(PortKind.Gateway)));
         }
 
+        if (FoundsAlone(server, store))
+        {
+            settings["NewStoreFile"] = $"{{config}}/{NewStoreFile}";
+        }
+
         AddStorage(settings, server);
         foreach (var front in Fronts.Where(server.Ports.ContainsKey))
         {
@@ -70,6 +76,10 @@ internal static class ServerSettings
 
         return new JsonObject { ["OrleansStore"] = settings }.ToJsonString(Readable) + "\n";
     }
+
+    /// <summary>Whether no other datacenter would keep the server from founding a second store after the loss of its folder.</summary>
+    public static bool FoundsAlone(ServerPlan server, StorePlan store) =>
+        server is { Postgres: null, Join: null } && !server.UsesSeed() && store.All.All(other => other.Datacenter == server.Datacenter);
 
     private static void AddStorage(JsonObject settings, ServerPlan server)
     {

@@ -71,6 +71,11 @@ internal sealed class SetupFolder(string root)
             var isReplacement = server.Name == plan.Replaced?.Name;
             AddKeys(server, isReplacement);
             _files.Add(SettingsPathOf(server), ServerSettings.Format(server, plan));
+            if (ServerSettings.FoundsAlone(server, plan))
+            {
+                _files.Add(PathOf(server, ServerSettings.NewStoreFile), "This file lets the server found a store. It is deleted at the first start.\n");
+            }
+
             Action<string, string> save = isReplacement ? _files.Replace : _files.Add;
             save(Path.Combine(AuthorityFolder, server.Name + PlanSuffix), JsonSerializer.Serialize(server, SetupJson.Default.ServerPlan) + "\n");
         }

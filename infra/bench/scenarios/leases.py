@@ -14,7 +14,7 @@ CONNECTIONS = 8
 
 async def ask(connection, verb, path, body=""):
     reader, writer = connection
-    writer.write(f"{verb} {path} HTTP/1.1\r\nHost: bench\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+    writer.write(f"{verb} {path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
     status, length = await reader.readline(), 0
     while (line := await reader.readline()) != b"\r\n":
         if line.lower().startswith(b"content-length:"):

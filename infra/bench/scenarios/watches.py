@@ -13,7 +13,7 @@ from servers import temporary_store, workspace
 
 async def open_watch(port, query):
     reader, writer = await asyncio.open_connection("127.0.0.1", port, limit=1 << 20)
-    writer.write(f"GET /v1/watch?{query} HTTP/1.0\r\nHost: bench\r\nAccept: application/x-ndjson\r\n\r\n".encode())
+    writer.write(f"GET /v1/watch?{query} HTTP/1.0\r\nHost: localhost\r\nAccept: application/x-ndjson\r\n\r\n".encode())
     status = await reader.readline()
     if b" 200 " not in status:
         sys.exit(f"a watch is refused: {status.decode()}{(await reader.read(2000)).decode()}")
@@ -30,7 +30,7 @@ async def put_steadily(port, worker, workers, rate, end, took, key=None):
         await asyncio.sleep(max(0, due - time.perf_counter()))
         sent = time.perf_counter()
         value = f"{sent:.6f}"
-        writer.write(f"PUT /v1/kv/{key or f'bench/{number % 5000}'} HTTP/1.1\r\nHost: bench\r\nContent-Length: {len(value)}\r\n\r\n{value}".encode())
+        writer.write(f"PUT /v1/kv/{key or f'bench/{number % 5000}'} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(value)}\r\n\r\n{value}".encode())
         status, length = await reader.readline(), 0
         while (line := await reader.readline()) != b"\r\n":
             if line.lower().startswith(b"content-length:"):

@@ -12,11 +12,14 @@ public sealed record AccessControlOptions
     /// <summary>The longest <see cref="Grace"/>.</summary>
     public static readonly TimeSpan MaxGrace = TimeSpan.FromDays(365);
 
+    private readonly AccessMode? _mode;
+
     /// <summary>
     /// The least strict mode that this process obeys. At each start, it raises the mode of the store to this one. It never lowers it, so the default,
     /// <see cref="AccessMode.Off"/>, follows the store. Any other mode needs a new store or a finalized upgrade.
     /// </summary>
-    public AccessMode Mode { get; init; } = AccessMode.Off;
+    /// <remarks>A process that listens beyond loopback starts only if access control is on, or if you have set <see cref="AccessMode.Off"/> yourself.</remarks>
+    public AccessMode Mode { get => _mode ?? AccessMode.Off; init => _mode = value; }
 
     /// <summary>
     /// How long a process that cannot confirm its users and roles still serves requests that need no other datacenter. It misses revocations during that time.
@@ -35,6 +38,22 @@ public sealed record AccessControlOptions
 
     /// <summary>How clients reach the HTTP API of this datacenter. It determines the warnings, and whether access control can be turned on.</summary>
     public HttpExposure Http { get; init; }
+
+    /// <summary>Whether the operator has chosen a store that serves everyone.</summary>
+    internal bool IsOffByChoice => _mode == AccessMode.Off;
+
+    /// <summary>One address at which other machines reach this process, on any port; null if none is known.</summary>
+    internal PeerEndpoint? ExposedAt { get; init; }
+
+    /// <summary>Whether an application's silo accepts Orleans connections from other machines without TLS.</summary>
+    internal bool HasOpenSiloPorts { get; init; }
+
+    /// <summary>Whether the process may run only with access control on.</summary>
+    internal bool NeedsModeOn => !IsOffByChoice && (ExposedAt is not null || Http != HttpExposure.Loopback);
+
+    /// <summary>Notes the first address that is not a loopback address.</summary>
+    internal AccessControlOptions ListeningOn(params IEnumerable<PeerEndpoint> addresses) =>
+        this with { ExposedAt = ExposedAt ?? addresses.Where(static address => !address.IsLoopback).Cast<PeerEndpoint?>().FirstOrDefault() };
 
     /// <summary>Returns all errors, each with the offending values.</summary>
     internal IReadOnlyList<string> FindErrors(PeerSecurityOptions peers)
@@ -65,6 +84,10 @@ public sealed record AccessControlOptions
         {
             yield return "--insecure-peers gives full access to anyone who can reach the peer port. " +
                 "Replace it with --peer-certificate, --peer-key and --peer-authority.";
+        }
+        else if (HasOpenSiloPorts)
+        {
+            yield return "the silo's ports give full access to anyone who can reach them. Call UseTls on the silo builder, and require client certificates.";
         }
     }
 

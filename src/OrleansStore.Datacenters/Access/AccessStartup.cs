@@ -9,12 +9,15 @@ namespace OrleansStore.Datacenters.Access;
 internal static class AccessStartup
 {
     /// <exception cref="StoreException">The data is not upgraded yet: <see cref="ErrorCode.IdentityMismatch"/>.</exception>
-    /// <exception cref="ArgumentException">The audit log cannot be opened.</exception>
+    /// <exception cref="ArgumentException">The store would be exposed, or the audit log cannot be opened.</exception>
     public static async Task CheckAsync(DatacenterOptions options, IFormationStorage home, DatacenterEnvironment environment)
     {
+        var stored = await home.ReadAsync();
+        ExposureCheck.Require(options, stored);
+
         // An upgrade that is due belongs to a new store, or has no rollback period left. The datacenter waits for it.
         if (options.Access.Mode != AccessMode.Off
-            && await home.ReadAsync() is { IsSetUp: true, MinimumLevels.Own: < FeatureLevels.Restore and var level } record
+            && stored is { IsSetUp: true, MinimumLevels.Own: < FeatureLevels.Restore and var level } record
             && record.Upgrade.DueLevel(environment.Time.GetUtcNow()) < FeatureLevels.Restore)
         {
             throw new StoreException(

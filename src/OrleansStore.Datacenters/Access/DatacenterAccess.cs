@@ -59,7 +59,10 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
     /// <summary>Adds the settings and ports of this datacenter to the options of its router. Values that a test has set there are kept.</summary>
     public AccessOptions Complete(AccessOptions router) => router with
     {
-        Mode = _options.Access.Mode > router.Mode ? _options.Access.Mode : router.Mode,
+        // An exposed process stays closed if another one lowers the mode of the store.
+        Mode = _options.Access.NeedsModeOn ? AccessMode.On : _options.Access.Mode > router.Mode ? _options.Access.Mode : router.Mode,
+        IsOffByChoice = _options.Access.IsOffByChoice,
+        IsHttpEncrypted = _options.Access.Http == HttpExposure.Encrypted,
         Grace = router.Grace == AccessOptions.DefaultGrace ? _options.Access.Grace : router.Grace,
         RootToken = router.RootToken ?? _rootToken,
         AuditLog = this,
@@ -104,6 +107,12 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
         if (mode == AccessMode.On && before != mode && _options.Access.FindGaps(_options.Security).ToList() is { Count: > 0 } gaps)
         {
             throw new StoreException(ErrorCode.Unsafe, $"The mode was not changed, because of the settings of {_options.Datacenter}: {string.Join(' ', gaps)}");
+        }
+
+        if (mode < before && _options.Access is { NeedsModeOn: true, Mode: not AccessMode.On })
+        {
+            throw new StoreException(
+                ErrorCode.Unsafe, $"The mode was not changed, because {_options.Datacenter} listens beyond loopback. First restart it with --access off.");
         }
 
         if (_uplink.WaitsFor is { Length: > 0 } reason)

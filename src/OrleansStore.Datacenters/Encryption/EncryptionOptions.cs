@@ -1,3 +1,4 @@
+using OrleansStore.Datacenters.Identity;
 using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Datacenters.Encryption;
@@ -24,6 +25,9 @@ public sealed class EncryptionOptions
     /// </summary>
     public string? KeyCommand { get; init; }
 
+    /// <summary>Whether a silo without a master key may join a store whose other silos have one, in order to turn encryption off. Default false.</summary>
+    public bool AllowsPlaintext { get; init; }
+
     /// <summary>How long <see cref="KeyCommand"/> may run, at most 10 minutes. Default 30 s.</summary>
     public TimeSpan KeyCommandTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -34,6 +38,8 @@ public sealed class EncryptionOptions
     public long RewriteBytesPerSecond { get; init; } = 16 * 1024 * 1024;
 
     internal bool IsOn => KeyFile is not null || KeyCommand is not null;
+
+    internal PlaintextRule Rule => IsOn ? PlaintextRule.Encrypted : AllowsPlaintext ? PlaintextRule.Allowed : PlaintextRule.OnlyAmongPlaintext;
 
     /// <summary>Returns all errors. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()

@@ -170,6 +170,11 @@ internal sealed record FormationRecord
         return bytes;
     }
 
+    /// <summary>Reads the record of a folder that holds a store, or returns null. It needs no lock, because the file is replaced as a whole.</summary>
+    public static FormationRecord? Peek(string dataDirectory, string datacenter) =>
+        new FileInfo(Path.Join(dataDirectory, datacenter, FileName)) is { Exists: true, Length: <= MaxBytes } file
+        && Decode(file.FullName, File.ReadAllBytes(file.FullName)) is { IsTopologyOfStore: true } record ? record : null;
+
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     /// <exception cref="StoreException">Its format is newer.</exception>
     public static FormationRecord Decode(string path, ReadOnlySpan<byte> source)

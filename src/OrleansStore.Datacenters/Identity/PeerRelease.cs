@@ -16,7 +16,7 @@ namespace OrleansStore.Datacenters.Identity;
 ///      2    2  floor of the sender's data
 ///      4    2  floor of the store, as far as the sender knows
 ///      6    2  the level for which the sender has waited long enough; 0 for none
-///      8       name of the sender's release, ASCII
+///      8       name of the sender's release, ASCII; it ends with "+encrypted" if the sender has a master key
 /// </code>
 /// </remarks>
 /// <param name="Supported">The highest level that every program of the sending datacenter supports, or 0 if one of its silos has not reported.</param>
@@ -28,6 +28,12 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
 {
     internal const int MinBytes = 8;
     internal const int MaxBytes = MinBytes + ProgramRelease.MaxNameBytes;
+
+    // Earlier releases take it for the build metadata of the version.
+    private const string EncryptedSuffix = "+encrypted";
+
+    /// <summary>Whether the sender encrypts its data at rest.</summary>
+    internal bool IsEncrypted { get; init; }
 
     /// <summary>Returns the release information that can be inferred from a link's feature level alone.</summary>
     /// <param name="linkLevel">The level that the datacenter announced in its hello.</param>
@@ -46,24 +52,30 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
 
     internal byte[] Encode()
     {
-        var bytes = new byte[MinBytes + Name.Length];
+        var name = IsEncrypted ? Name[..Math.Min(Name.Length, ProgramRelease.MaxNameBytes - EncryptedSuffix.Length)] + EncryptedSuffix : Name;
+        var bytes = new byte[MinBytes + name.Length];
         BinaryPrimitives.WriteUInt16LittleEndian(bytes, Supported);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(2), Floor);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(4), StoreFloor);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(6), Due);
-        Encoding.ASCII.GetBytes(Name, bytes.AsSpan(MinBytes));
+        Encoding.ASCII.GetBytes(name, bytes.AsSpan(MinBytes));
         return bytes;
     }
 
     /// <exception cref="CorruptionException">A value is outside its range.</exception>
     internal static PeerRelease Decode(ReadOnlySpan<byte> source)
     {
+        var name = Encoding.ASCII.GetString(source[MinBytes..]);
+        var isEncrypted = name.EndsWith(EncryptedSuffix, StringComparison.Ordinal);
         var release = new PeerRelease(
             BinaryPrimitives.ReadUInt16LittleEndian(source),
             BinaryPrimitives.ReadUInt16LittleEndian(source[2..]),
             BinaryPrimitives.ReadUInt16LittleEndian(source[4..]),
             BinaryPrimitives.ReadUInt16LittleEndian(source[6..]),
-            Encoding.ASCII.GetString(source[MinBytes..]));
+            isEncrypted ? name[..^EncryptedSuffix.Length] : name)
+        {
+            IsEncrypted = isEncrypted,
+        };
         return release.StoreFloor > 0 && release.Floor >= release.StoreFloor && release.Name.All(static character => character is > ' ' and <= '~')
             ? release
             : throw new CorruptionException(

@@ -27,9 +27,12 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
     private readonly RestoreDetector _restores;
     private readonly FeatureLevelUpgrader _upgrader;
     private readonly TopologyRegister _register;
+    private readonly PlaintextGuard _plaintext;
     private readonly StepRunner _steps;
 
-    private StoreFormation(IFormationStorage storage, FormationRecord record, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
+    private StoreFormation(
+        IFormationStorage storage, FormationRecord record, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program,
+        PlaintextRule plaintext)
     {
         var history = new LocalHistory();
         _state = new FormationState(storage, record, program, history, logger);
@@ -40,9 +43,10 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
         _register = new TopologyRegister(_state, history, AcceptorSelector, random);
         var outdated = new OutdatedDataHandler(storage, _state, history, _peers, _register, random, logger);
         _restores = new RestoreDetector(storage, _state, history, _peers, outdated, random, logger);
-        _upgrader = new FeatureLevelUpgrader(_state, history, _peers, program, time, logger);
-        var bootstrapper = new Bootstrapper(_state, _peers, _register, _setup, program, random, time, logger);
-        _steps = new StepRunner(_state, _peers, bootstrapper, _restores, outdated, _upgrader, _register, logger);
+        _upgrader = new FeatureLevelUpgrader(_state, history, _peers, program, time, logger) { IsEncrypted = plaintext == PlaintextRule.Encrypted };
+        _plaintext = new PlaintextGuard(_state, _peers, plaintext);
+        var bootstrapper = new Bootstrapper(_state, _peers, _plaintext, _register, _setup, program, random, time, logger);
+        _steps = new StepRunner(_state, _peers, _plaintext, bootstrapper, _restores, outdated, _upgrader, _register, logger);
 
         _state.OwnChanged += () => OwnChanged?.Invoke(this, EventArgs.Empty);
         _state.MembersChanged += () => MembersChanged?.Invoke(this, EventArgs.Empty);
@@ -155,7 +159,8 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
         IRandomSource random,
         ILogger logger,
         TimeProvider time,
-        ProgramRelease program)
+        ProgramRelease program,
+        PlaintextRule plaintext = default)
     {
         ArgumentNullException.ThrowIfNull(configured);
         ArgumentNullException.ThrowIfNull(random);
@@ -183,7 +188,7 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
             await storage.WriteAsync(record);
         }
 
-        var formation = new StoreFormation(storage, record, random, logger, time, program);
+        var formation = new StoreFormation(storage, record, random, logger, time, program, plaintext);
         await formation._setup.RunAsync();
         formation._state.CompleteIfFormed();
         return formation;
@@ -200,7 +205,7 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
     public string? FindObstacle(PeerIdentity peer, bool hasSpoken)
     {
         ArgumentNullException.ThrowIfNull(peer);
-        return _steps.Failure?.Message ?? _admission.FindObstacle(peer, hasSpoken);
+        return _steps.Failure?.Message ?? _plaintext.FindRefusal() ?? _admission.FindObstacle(peer, hasSpoken);
     }
 
     /// <inheritdoc/>

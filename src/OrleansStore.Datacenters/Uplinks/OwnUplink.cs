@@ -96,7 +96,8 @@ internal sealed class OwnUplink : IDatacenterUplink
         IFormationStorage home, Topology topology, StoreSilo local, Func<DatacenterMap, Task<IPeerTransport>> listen,
         LinkOptions options, DatacenterEnvironment environment)
     {
-        var formation = await StoreFormation.OpenAsync(home, topology, local.Id, environment.Random, environment.Logger, environment.Time, environment.Program);
+        var formation = await StoreFormation.OpenAsync(
+            home, topology, local.Id, environment.Random, environment.Logger, environment.Time, environment.Program, environment.Plaintext);
         var transport = await listen(DatacenterMap.Of(topology, local));
         return new OwnUplink(formation, local, transport, options, environment);
     }

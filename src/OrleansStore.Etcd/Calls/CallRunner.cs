@@ -50,6 +50,11 @@ internal sealed class CallRunner : RequestSkeleton<EtcdRequest>
 
     protected override async ValueTask<bool> EnterAsync(EtcdRequest exchange)
     {
+        if (_front.Facade.Pages.FindHostRefusal(exchange.Http.Request) is { } refusal)
+        {
+            throw EtcdErrors.Of(StatusCode.PermissionDenied, refusal);
+        }
+
         // A login has its credential in its body. Clients also send their outdated token, or a certificate that only serves TLS.
         exchange.Caller = exchange.Name == "Authenticate"
             ? _front.Authenticator.Anonymous

@@ -36,6 +36,12 @@ public sealed class OrleansStoreOptions
     /// </summary>
     public IReadOnlyList<PeerEndpoint> Seeds { get; set; } = [];
 
+    /// <summary>
+    /// A file that permits a new store. If it is set, an empty silo without <see cref="Remotes"/> or <see cref="Seeds"/> founds a store only while the file
+    /// exists, and then deletes it. After the loss of its folder, it therefore waits for a sibling.
+    /// </summary>
+    public string? NewStoreFile { get; set; }
+
     /// <summary>The name of this silo, unique in the store. Null keeps the stored name, or lets the seed choose one.</summary>
     public string? Silo { get; set; }
 
@@ -163,6 +169,7 @@ public sealed class OrleansStoreOptions
     {
         Datacenter = Datacenter,
         Datacenters = [.. Remotes.Keys, Datacenter],
+        Addresses = Remotes.ToDictionary(),
         DataDirectory = DataDirectory,
         Postgres = Postgres,
         BucketCount = BucketCount,

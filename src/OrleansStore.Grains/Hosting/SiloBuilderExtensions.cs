@@ -30,7 +30,7 @@ public static class SiloBuilderExtensions
 {
     /// <summary>Runs the store in this silo. The silo's cluster is one datacenter, and its grains reach the store without a network hop.</summary>
     /// <remarks>
-    /// <para>The store starts once the silo is active. It stops before the grains do, after it has transferred leadership and finished its requests.
+    /// <para>The store starts once the silo is active. At a shutdown, it serves until the application's grains have deactivated.
     /// If the store cannot start, the silo does not start. All mistakes in the options are then reported in one <see cref="ArgumentException"/>.</para>
     /// <para>Other silos of the cluster need not call this method. The grains of the store are placed only on silos that do.</para>
     /// <para>To limit the memory that clients take, it serves the gateway port with Kestrel's sockets, unless the silo has its own transport.</para>
@@ -53,6 +53,8 @@ public static class SiloBuilderExtensions
         services.TryAddSingleton<GatewayStreams>();
         services.TryAddSingleton<StoreTopologyHint>();
         services.TryAddSingleton<BucketGrains>();
+        services.TryAddSingleton<ApplicationGrains>();
+        services.AddSingleton<IActivationWorkingSetObserver>(static provider => provider.GetRequiredService<ApplicationGrains>());
         services.Insert(0, ServiceDescriptor.Singleton<IIncomingGrainCallFilter, RequestCallFilter>());
         services.TryAddSingleton<SiloServiceClient>();
         services.TryAddSingleton<DiskServiceClient>();
@@ -124,7 +126,9 @@ public static class SiloBuilderExtensions
     private static void AddJoining(IServiceCollection services)
     {
         services.TryAddSingleton(static provider => new Introductions(OptionsOf(provider).Datacenter, OptionsOf(provider).Security));
-        services.TryAddSingleton(static provider => new SiloStart(OptionsOf(provider), provider.GetRequiredService<ILocalSiloDetails>()));
+        services.TryAddSingleton(static provider =>
+            new NewStorePermit(OptionsOf(provider).NewStoreFile, provider.GetRequiredService<ILogger<NewStorePermit>>()));
+        services.TryAddSingleton(static provider => ActivatorUtilities.CreateInstance<SiloStart>(provider, OptionsOf(provider)));
         services.TryAddSingleton(static provider => new ClusterClients(
             OptionsOf(provider), provider.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest, provider.GetRequiredService<ILoggerFactory>()));
         services.TryAddSingleton(static provider =>

@@ -16,14 +16,15 @@ internal sealed class SiloStart
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly OrleansStoreOptions _options;
+    private readonly NewStorePermit _permit;
     private readonly FormationRecord? _record;
     private readonly StoreSilo? _stored;
 
-    public SiloStart(OrleansStoreOptions options, ILocalSiloDetails silo)
+    public SiloStart(OrleansStoreOptions options, ILocalSiloDetails silo, NewStorePermit permit)
     {
-        _options = options;
+        (_options, _permit) = (options, permit);
         Gateway = options.PublicGateway ?? (silo.GatewayAddress?.Endpoint is { } own ? new PeerEndpoint(own.Address.ToString(), own.Port) : null);
-        _record = options.Postgres is null ? Peek(Path.Join(options.DataDirectory, options.Datacenter, FormationRecord.FileName)) : null;
+        _record = options.Postgres is null ? FormationRecord.Peek(options.DataDirectory, options.Datacenter) : null;
         _stored = _record?.Topology.FindSilo(_record.Datacenter);
         Seeds = ChooseSeeds();
     }
@@ -102,10 +103,16 @@ internal sealed class SiloStart
                 "The first silo of a datacenter takes no --silo.");
         }
 
+        if (_options is not { Postgres: null, Remotes.Count: 0, Join: null })
+        {
+            return null;
+        }
+
+        await _permit.WaitAsync(_options.Datacenter, calling, cancellationToken);
+
         // An application that hosts the store on loopback is under development or test, and starts empty all the time.
         var wait = _options.SiblingWait ?? (Gateway is { IsLoopback: false } ? OrleansStoreOptions.DefaultSiblingWait : TimeSpan.Zero);
-        if (_options is not { Postgres: null, Remotes.Count: 0, Join: null } || wait == TimeSpan.Zero
-            || await Task.WhenAny(calling, Task.Delay(wait, cancellationToken)) != calling)
+        if (await Task.WhenAny(calling, Task.Delay(wait, cancellationToken)) != calling)
         {
             cancellationToken.ThrowIfCancellationRequested();
             return null;
@@ -141,9 +148,4 @@ internal sealed class SiloStart
         var known = _record.Topology.SilosIn(_stored.Datacenter).SelectMany(static silo => Links.RemoteGateways.Parse(silo.Address));
         return configured.Length > 0 ? configured : [.. known.Where(seed => seed != Gateway).Take(OrleansStoreOptions.MaxSeeds)];
     }
-
-    // The folder is not locked yet, but the file is only ever replaced as a whole.
-    private static FormationRecord? Peek(string path) =>
-        new FileInfo(path) is { Exists: true, Length: <= FormationRecord.MaxBytes } file
-        && FormationRecord.Decode(file.FullName, File.ReadAllBytes(path)) is { IsTopologyOfStore: true } record ? record : null;
 }

@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using System.Net;
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Authentication;
@@ -9,12 +11,24 @@ namespace OrleansStore.Http.Authentication;
 /// <param name="meter">The meter of the facade; not owned.</param>
 internal sealed class Entrance(FacadeContext facade, Meter meter) : IDisposable
 {
+    public const string OpenByAccident = "Access control is not on, so the store is served only on loopback. " +
+        "In the options of the store, set Access.Mode to On, or to Off if everyone may use it.";
+
     // A service that an application has implemented has no access control.
     private readonly RequestAuthenticator? _authenticator = facade.Store.FindAccessControl() is { } access ? new(facade, access, meter) : null;
+
+    private readonly AccessControl? _access = facade.Store.FindAccessControl();
 
     /// <exception cref="StoreException">The caller may not enter.</exception>
     public async ValueTask EnterAsync(Exchange exchange)
     {
+        // The start checks the store's own ports. An application's web server may listen anywhere.
+        if (_access is { Mode: not AccessMode.On, Options.IsOffByChoice: false } && exchange.Http.Connection.LocalIpAddress is { } local
+            && !IPAddress.IsLoopback(local.IsIPv4MappedToIPv6 ? local.MapToIPv4() : local))
+        {
+            throw new StoreException(ErrorCode.Forbidden, OpenByAccident);
+        }
+
         if (_authenticator is not null && exchange.Route.Entry != RouteEntry.Open)
         {
             await _authenticator.AuthenticateAsync(exchange);

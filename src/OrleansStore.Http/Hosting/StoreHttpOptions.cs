@@ -8,7 +8,7 @@ namespace OrleansStore.Http.Hosting;
 public sealed class StoreHttpOptions
 {
     /// <summary>The address and port to listen on. The default is 127.0.0.1:5101, where <c>ostore</c> looks first.</summary>
-    /// <remarks>Access control is off by default. Turn it on and set <see cref="Tls"/> before you use an address other than loopback.</remarks>
+    /// <remarks>Beyond loopback, the start needs access control and <see cref="Tls"/>, or an access mode that you have set to off yourself.</remarks>
     public IPEndPoint Listen { get; set; } = new(IPAddress.Loopback, 5101);
 
     /// <summary>The certificate files for HTTPS. The default is null, for plain HTTP. The start fails if the files cannot be used.</summary>

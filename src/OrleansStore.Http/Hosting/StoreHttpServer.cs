@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -5,8 +6,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using OrleansStore.Http.Authentication;
 using OrleansStore.Http.Listening;
 using OrleansStore.Service;
+using OrleansStore.Service.Access;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Hosting;
@@ -50,13 +54,16 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         var settings = options.Value;
         _store = services.GetService<IStoreService>()
             ?? throw new InvalidOperationException("AddOrleansStoreHttp needs a store in this process. Call AddOrleansStore on the silo builder.");
+        RequireProtection(settings, _store.FindAccessControl());
         _tls = settings.Tls?.Load(_store.Datacenter, loggers, services.GetService<TimeProvider>() ?? TimeProvider.System);
         _tls?.ReportTo(_store);
         _limits = new WebServerLimits(settings.Memory, settings.Descriptors, loggers, TimeProvider.System);
         var builder = _limits.CreateBuilder(servesOperators: true);
         builder.WebHost.ConfigureKestrel(server => server.Listen(settings.Listen, endpoint => _tls?.Protect(endpoint)));
         _application = builder.Build();
-        _application.MapOrleansStore(_store, settings.Facade.FitTo(settings.Memory), TimeProvider.System);
+        var facade = settings.Facade.FitTo(settings.Memory);
+        facade = settings.PublicAddress is { } named ? facade with { AllowedHosts = [.. facade.AllowedHosts, named.IdnHost] } : facade;
+        _application.MapOrleansStore(_store, facade, TimeProvider.System);
         await _application.StartAsync(cancellationToken);
         var address = AddressAnnouncement.Choose(settings.PublicAddress, settings.Listen.Address, _application.Urls.First());
         _announcing = AddressAnnouncement.CreateGroup(_store, TimeProvider.System);
@@ -93,5 +100,22 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         ((IDisposable?)_application)?.Dispose();
         _tls?.Dispose();
         _limits?.Dispose();
+    }
+
+    private static void RequireProtection(StoreHttpOptions settings, AccessControl? access)
+    {
+        var isLoopback = IPAddress.IsLoopback(settings.Listen.Address);
+        if (access is { Mode: not AccessMode.On, Options.IsOffByChoice: false } && (!isLoopback || settings.PublicAddress is { IsLoopback: false }))
+        {
+            var address = isLoopback ? $"{settings.PublicAddress}" : $"{settings.Listen}";
+            throw new InvalidOperationException($"The HTTP API cannot be served at {address}. {Entrance.OpenByAccident}");
+        }
+
+        if (access is { Mode: AccessMode.On, Options.IsHttpEncrypted: false } && !isLoopback && settings.Tls is null)
+        {
+            throw new InvalidOperationException(
+                $"The HTTP API cannot listen on {settings.Listen} without TLS, because tokens could be read on the network. Set the option Tls. " +
+                "Behind a proxy that provides TLS, set Access.Http to Encrypted in the options of the store.");
+        }
     }
 }

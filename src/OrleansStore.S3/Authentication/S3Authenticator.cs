@@ -11,8 +11,8 @@ namespace OrleansStore.S3.Authentication;
 
 /// <summary>Finds the caller whose key has signed a request.</summary>
 /// <remarks>
-/// Unlike the HTTP API, it refuses a bad credential in every mode, because the operator of an S3 server expects its keys to protect it. The mode decides only
-/// whether the rights of a user are checked. Safe for concurrent use.
+/// Unlike the HTTP API, it refuses a bad credential in every mode, because the operator of an S3 server expects its keys to protect it. For the same reason, a
+/// key has only the rights of its user in every mode. Safe for concurrent use.
 /// </remarks>
 internal sealed class S3Authenticator
 {
@@ -81,7 +81,7 @@ internal sealed class S3Authenticator
 
     private async ValueTask<(Caller? Caller, string Secret)> FindUserAsync(string id, bool mayWait, CancellationToken cancellationToken)
     {
-        // Nothing polls the table in mode off, and only mode on checks its age. A revocation must take effect in every mode.
+        // Nothing polls the table in mode off, but a revocation must take effect in every mode.
         var (age, isKnown) = (_access.TableAge ?? TimeSpan.MaxValue, _access.Table.FindCredential(id) is not null);
         if (!isKnown || (_access.Mode != AccessMode.On && age > TableRefreshInterval))
         {

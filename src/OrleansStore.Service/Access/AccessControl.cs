@@ -69,6 +69,11 @@ internal sealed class AccessControl : IDisposable
         : age <= MaxTableAge + Options.Grace ? TableFreshness.InGrace
         : TableFreshness.Stale;
 
+    /// <summary>Returns the mode for the requests of a caller.</summary>
+    /// <remarks>The S3 port needs a key in every mode, so a key must never do more than its user may. The other ports then need no credential.</remarks>
+    public AccessMode ModeFor(ClaimsPrincipal principal) =>
+        principal is Caller { Kind: CallerKind.User, Credential.Kind: CredentialKind.S3Key } ? AccessMode.On : _mode;
+
     /// <summary>Applies the mode of the store. The owner calls this once at the start, and after every change.</summary>
     public void SetStoredMode(AccessMode stored)
     {

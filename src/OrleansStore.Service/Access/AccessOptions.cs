@@ -12,6 +12,12 @@ internal sealed record AccessOptions
     /// <summary>The least strict mode that the process obeys, whatever mode the store has.</summary>
     public AccessMode Mode { get; init; } = AccessMode.Off;
 
+    /// <summary>Whether the operator has chosen a store that serves everyone, also beyond loopback.</summary>
+    public bool IsOffByChoice { get; init; }
+
+    /// <summary>Whether the operator has stated that clients reach the HTTP API over TLS, which may end at a proxy.</summary>
+    public bool IsHttpEncrypted { get; init; }
+
     /// <summary>How long a process with an outdated table still serves requests that need no other datacenter. Zero fails closed.</summary>
     public TimeSpan Grace { get; init; } = DefaultGrace;
 

@@ -21,7 +21,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     /// <returns>The context, with the time that is left.</returns>
     /// <exception cref="StoreException">The request is refused.</exception>
     public ValueTask<RequestContext> EnterAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken) =>
-        Control.Mode == AccessMode.On && Decide(request, context, isEntry: true, consulted: null) is { } denial
+        Control.ModeFor(context.Principal) == AccessMode.On && Decide(request, context, isEntry: true, consulted: null) is { } denial
             ? SettleAsync(request, context, denial, isEntry: true, cancellationToken)
             : new(context);
 
@@ -39,7 +39,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     /// <summary>Whether the table at hand allows an <see cref="EntryCheck"/>. It spares the fronts an allocation.</summary>
     public bool MayEnter(string keyspace, ClaimsPrincipal principal)
     {
-        if (Control.Mode != AccessMode.On)
+        if (Control.ModeFor(principal) != AccessMode.On)
         {
             return true;
         }

@@ -54,6 +54,15 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public async Task OnlyDatacenter_MayFoundAStoreOnce()
+    {
+        (await RunAsync("--datacenter dc1=10.0.1.1 --silo dc1=10.0.1.2")).Ends(ExitCode.Ok);
+
+        Assert.Equal("{config}/new-store", Setting("dc1", "NewStoreFile"));
+        Assert.Equal([Path.Combine(_folder.Path, "dc1", "new-store")], Directory.GetFiles(_folder.Path, "new-store", SearchOption.AllDirectories));
+    }
+
+    [Fact]
     public async Task LaterRuns_NeedOnlyTheAuthority_AndChangeNoFile()
     {
         (await RunAsync($"{Two} --postgres Database={{datacenter}} --http-port 443 --backup-target main=s3://backups")).Ends(ExitCode.Ok);

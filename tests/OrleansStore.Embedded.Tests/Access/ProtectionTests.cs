@@ -16,11 +16,40 @@ public sealed class ProtectionTests : IDisposable
     private readonly TestKeyFile _key = new();
     private readonly Certificates _authority = new();
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void EmptyDatacenterWithoutAKey_IsRefused_UntilItHasOne(bool isFounder)
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 2, Encryption = _key.Options }, starts: !isFounder);
+        store.Configure(3, own => own with { Encryption = new EncryptionOptions() });
+        if (isFounder)
+        {
+            store.Numbers.ToList().ForEach(number => store.Start(number));
+        }
+        else
+        {
+            EncryptionCalls.WriteSecrets(store, 4);
+            store.Replace(3);
+        }
+
+        for (var start = 0; start < 2; start++)
+        {
+            store.World.RunUntil(() => store.Failure is not null, TimeSpan.FromSeconds(30));
+            Assert.StartsWith("dc3 has no master key", store.Failure?.GetBaseException().Message, StringComparison.Ordinal);
+            Assert.Empty(EncryptionCalls.FindSecrets(store.DiskOf(3)));
+            store.Kill(3);
+            store.Start(3, own => start == 0 ? own : own with { Encryption = _key.Options });
+        }
+
+        store.AwaitReady();
+    }
+
     [Fact]
     public void EveryDatacenterWarns_WhileAReplacedOneHasNoKey()
     {
         using var store = new VirtualCluster(new() { BucketCount = 2, Encryption = _key.Options });
-        store.Configure(3, own => own with { Encryption = new EncryptionOptions() });
+        store.Configure(3, own => own with { Encryption = new() { AllowsPlaintext = true } });
         store.Replace(3);
         store.AwaitReady();
         store.World.RunFor(TimeSpan.FromSeconds(30));

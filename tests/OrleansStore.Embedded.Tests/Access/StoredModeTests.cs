@@ -232,7 +232,7 @@ public sealed class StoredModeTests : IDisposable
     [Fact]
     public void DatacenterWithoutTls_RefusesTheSwitch_ButEnforcesIt_AndWarns()
     {
-        Restart(2, new() { Http = HttpExposure.PlainText });
+        Restart(2, new() { Mode = AccessMode.Off, Http = HttpExposure.PlainText });
         Assert.Equal([ReadinessCodes.AccessOff], WarningsOf(2));
         Assert.Contains(Datacenters.LogOf(2).Lines, static line => line.Text.StartsWith("Access control is off", StringComparison.Ordinal));
         Assert.Equal(ErrorCode.Unsafe, _store.Refuse(_store.Root, new SetAccessModeRequest(AccessMode.On), through: 2).Code);
@@ -243,6 +243,31 @@ public sealed class StoredModeTests : IDisposable
         Assert.Equal([ReadinessCodes.AccessInsecure], WarningsOf(2));
         Assert.True(Datacenters[2].Store.Readiness.IsReady);
         AssertEnforces(2);
+    }
+
+    [Fact]
+    public void ExposedDatacenter_StartsInTheStoredModeOn_AndStaysClosed()
+    {
+        Set(AccessMode.On);
+        Restart(2, new() { Http = HttpExposure.Encrypted });
+
+        Assert.Equal(ErrorCode.Unsafe, _store.Refuse(_store.Root, new SetAccessModeRequest(AccessMode.Off), through: 2).Code);
+        Set(AccessMode.Off);
+        AssertEnforces(2);
+    }
+
+    [Theory]
+    [InlineData(AccessMode.Audit, "--access off")]
+    [InlineData(AccessMode.On, "without TLS")]
+    public void ExposedDatacenter_DoesNotStart_IfTheStoreIsOpen_OrTokensWouldBe(AccessMode stored, string reason)
+    {
+        Set(stored);
+        Datacenters.Stop(2);
+
+        Datacenters.Start(2, own => own with { Access = new() { Http = HttpExposure.PlainText } });
+        Datacenters.World.RunUntil(() => Datacenters.Failure is not null, TimeSpan.FromSeconds(5));
+
+        Assert.Contains(reason, Assert.IsType<ArgumentException>(Datacenters.Failure?.GetBaseException()).Message, StringComparison.Ordinal);
     }
 
     [Fact]

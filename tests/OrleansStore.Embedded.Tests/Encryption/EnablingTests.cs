@@ -91,6 +91,7 @@ public sealed class EnablingTests : IDisposable
         // Encrypted datacenters fill a plaintext one.
         Restart(store, 2, _key.Options);
         AwaitEncrypted(store, 2);
+        store.Configure(1, own => own with { Encryption = new() { AllowsPlaintext = true } });
         store.Replace(1);
         AwaitJoined(store, 1);
         Assert.NotEmpty(FindSecrets(store.DiskOf(1)));

@@ -80,6 +80,25 @@ public sealed class SeedTests : IDisposable
     }
 
     [Fact]
+    public async Task EmptiedFounder_WaitsForItsSibling_OnceItsPermitIsUsed()
+    {
+        var permit = _folder.Child("new-store");
+        await File.WriteAllTextAsync(permit, "");
+        await using (var founder = await StartAsync(0, "a", permit: permit))
+        {
+            await using var sibling = await StartAsync(1, "b");
+            await ClusteredAsync(founder, sibling);
+            Assert.False(File.Exists(permit));
+        }
+
+        var emptied = StartAsync(0, "empty", permit: permit);
+        await using var returned = await StartAsync(1, "b");
+
+        // It has asked to join the first store, which needs the lost folder.
+        await RefusedAsync("last copy", emptied);
+    }
+
+    [Fact]
     public async Task FirstSeed_FoundsItsDatacenter_IfTheOtherSeedsDoNotExist()
     {
         await using var first = await StartAsync(0, "a", isFirstPod: true);
@@ -98,8 +117,8 @@ public sealed class SeedTests : IDisposable
         silo.Store.NotReadyReason is null && silo.Services.GetRequiredService<ISiloStatusOracle>().GetActiveSilos().Length == silos.Length));
 
     private Task<OrleansDatacenter> StartAsync(
-        int machine, string folder, string? name = null, string datacenter = "dc1", int seed = 0, bool listens = false, bool isFirstPod = false)
-        => OrleansDatacenter.StartAsync(
+        int machine, string folder, string? name = null, string datacenter = "dc1", int seed = 0, bool listens = false, bool isFirstPod = false,
+        string? permit = null) => OrleansDatacenter.StartAsync(
         new OrleansDatacenterOptions
         {
             GatewayPort = _port + machine,
@@ -111,6 +130,7 @@ public sealed class SeedTests : IDisposable
                 DataDirectory = _folder.Child(folder),
                 BucketCount = 4,
                 Silo = name,
+                NewStoreFile = permit,
                 SiblingWait = TimeSpan.FromMinutes(listens ? 1 : 0),
                 Seeds = [.. Enumerable.Range(_port + seed, isFirstPod ? 3 : 1).Select(port => new PeerEndpoint("localhost", port))],
                 Remotes = Enumerable.Repeat("dc2", isFirstPod ? 1 : 0)

@@ -16,7 +16,7 @@ public sealed class LoginTests(AccessFixture store) : IClassFixture<AccessFixtur
     [InlineData("Origin", "https://store.example.com", true)]
     public async Task Cookie_IsHiddenFromScripts_AndSecureBeyondLoopback(string name, string value, bool isSecure)
     {
-        var reply = await Host.SendAsync("POST", "/v1/login", null, store.Root, (name, value));
+        var reply = await Host.SendAsync("POST", "/v1/login", null, store.Root, (name, value), ("Sec-Fetch-Site", "same-origin"));
 
         var attributes = reply.Header("Set-Cookie")!.Split("; ")[1..];
         Assert.Equal(["max-age=28800", "path=/", .. isSecure ? ["secure"] : Array.Empty<string>(), "samesite=strict", "httponly"], attributes);

@@ -50,7 +50,7 @@ public sealed class FileStore : AccessFixture, IBlockStore
     internal async Task<TestReply> SendAsync(string method, string target, byte[] body)
     {
         using var client = await Host.ConnectAsync();
-        await client.SendAsync($"{method} {target} HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 30000\r\nContent-Length: {body.Length}\r\n\r\n");
+        await client.SendAsync($"{method} {target} HTTP/1.1\r\nHost: localhost\r\nOrleansStore-Timeout: 30000\r\nContent-Length: {body.Length}\r\n\r\n");
         await client.SendAsync(body);
         return await client.ReadAsync();
     }

@@ -20,7 +20,7 @@ public sealed class FileTransferTests(FileStore store) : IClassFixture<FileStore
     {
         var bytes = FileStore.RandomBytes(StoreLimits.DefaultMaxValueBytes + 1);
         using var client = await Host.ConnectAsync();
-        await client.SendAsync("PUT /v1/files/chunked HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n");
+        await client.SendAsync("PUT /v1/files/chunked HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n");
         Assert.Equal(100, (await client.ReadAsync()).Status);
         foreach (var chunk in bytes.Chunk(100_003))
         {
@@ -105,7 +105,7 @@ public sealed class FileTransferTests(FileStore store) : IClassFixture<FileStore
         await store.PutAsync("broken", "old"u8.ToArray());
         using (var client = await host.ConnectAsync())
         {
-            await client.SendAsync($"PUT /v1/files/broken HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\n{framing}\r\n\r\n");
+            await client.SendAsync($"PUT /v1/files/broken HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n{framing}\r\n\r\n");
             Assert.Equal(100, (await client.ReadAsync()).Status);
             await client.SendAsync([.. Encoding.ASCII.GetBytes(before), .. FileStore.RandomBytes(Size), .. Encoding.ASCII.GetBytes(after)]);
             client.FinishSending();
@@ -122,7 +122,7 @@ public sealed class FileTransferTests(FileStore store) : IClassFixture<FileStore
     {
         await using var host = await TestHost.StartAsync(store.Store, new() { MaxConcurrentRequests = 1 });
         using var client = await host.ConnectAsync();
-        await client.SendAsync("PUT /v1/files/stalled HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n");
+        await client.SendAsync("PUT /v1/files/stalled HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n");
         Assert.Equal(100, (await client.ReadAsync()).Status);
 
         // The server sends 100 Continue just before it gives up the slot.
@@ -190,7 +190,7 @@ public sealed class FileTransferTests(FileStore store) : IClassFixture<FileStore
         await store.PutAsync("slow", FileStore.RandomBytes(6 * Block));
         using (var client = await host.ConnectAsync(new PausedOutput()))
         {
-            await client.SendAsync("GET /v1/files/slow HTTP/1.1\r\nHost: x\r\n\r\n");
+            await client.SendAsync("GET /v1/files/slow HTTP/1.1\r\nHost: localhost\r\n\r\n");
             await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"files\"} 262144");
 
             Assert.Equal(200, (await host.SendAsync("HEAD", "/v1/files/slow")).Status);

@@ -37,7 +37,7 @@ internal sealed class RawClient : IDisposable
     /// <summary>Sends a request and reads its answer. Lines end in \n here.</summary>
     public async Task<TestReply> ExchangeAsync(string head, string body = "")
     {
-        await SendAsync(head.ReplaceLineEndings("\r\n") + "\r\nHost: x\r\n\r\n" + body);
+        await SendAsync(head.ReplaceLineEndings("\r\n") + "\r\nHost: localhost\r\n\r\n" + body);
         return await ReadAsync(head.StartsWith("HEAD ", StringComparison.Ordinal));
     }
 

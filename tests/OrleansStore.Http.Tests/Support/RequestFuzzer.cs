@@ -15,7 +15,7 @@ internal sealed class RequestFuzzer(IRandomSource random)
         "PUT /v1/kv?key64={b}",
         "GET /v1/kv?key64={b}", "GET /v1/kv?prefix={k}&limit={n}&values={v}", "GET /v1/kv?start={k}&end={k}&cursor={b}", "POST /v1/txn", "POST /v1/txn",
         "POST /v1/outcomes",
-        "GET /v1/status", "GET /metrics", "PUT http://x/v1/kv/{k}",
+        "GET /v1/status", "GET /metrics", "PUT http://localhost/v1/kv/{k}",
     ];
 
     private static readonly string[] Paths =
@@ -60,7 +60,7 @@ internal sealed class RequestFuzzer(IRandomSource random)
     private string MakeRequest()
     {
         var body = Chance(30) ? Mutate(Fill(Pick(Jsons))) : Chance(50) ? Fill(Pick(Jsons)) : new string('v', Below(3000));
-        var head = new StringBuilder().Append(Fill(Chance(85) ? Pick(Usual) : $"{Pick(Methods)} {Pick(Paths)}")).Append(" HTTP/1.1\r\nHost: x\r\n");
+        var head = new StringBuilder().Append(Fill(Chance(85) ? Pick(Usual) : $"{Pick(Methods)} {Pick(Paths)}")).Append(" HTTP/1.1\r\nHost: localhost\r\n");
         for (var i = Below(3); i > 0; i--)
         {
             head.Append(Fill(Pick(Chance(5) ? Poison : Headers))).Append("\r\n");

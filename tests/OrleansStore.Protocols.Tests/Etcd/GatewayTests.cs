@@ -116,6 +116,17 @@ public sealed class GatewayTests(EtcdFixture store) : IDisposable, IClassFixture
         Assert.Equal((403, 0), (status, (await _etcd.ListAsync()).Count));
     }
 
+    [Fact]
+    public async Task OpenStore_RefusesAForeignHostName()
+    {
+        _etcd.Http.DefaultRequestHeaders.Host = "page.example";
+
+        var (status, body) = await _etcd.PostAsync("/v3/kv/range", """{"key": "YQ=="}""");
+
+        Assert.Equal(403, status);
+        Assert.Contains("--allowed-hosts", (string?)body["message"], StringComparison.Ordinal);
+    }
+
     // Patroni and etcd3gw parse each chunk of a watch as one message.
     [Fact]
     public async Task Watch_ServesAnOpenRequestBody_AndSendsEachResponseAsOneChunk()
@@ -125,7 +136,7 @@ public sealed class GatewayTests(EtcdFixture store) : IDisposable, IClassFixture
         using var reader = new StreamReader(socket.GetStream());
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         string[] pieces = ["""{"create_request": {"ke""", $$$"""y": "{{{_etcd.Key("a").ToBase64()}}}"}} {"cancel"""];
-        var request = "POST /v3/watch HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
+        var request = "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
             + string.Concat(pieces.Select(each => $"{each.Length:x}\r\n{each}\r\n"));
 
         await socket.GetStream().WriteAsync(Encoding.ASCII.GetBytes(request));

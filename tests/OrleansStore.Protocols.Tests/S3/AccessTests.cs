@@ -116,6 +116,62 @@ public sealed class AccessTests(S3Fixture store) : IClassFixture<S3Fixture>
         }
     }
 
+    [Theory]
+    [InlineData(AccessMode.Off)]
+    [InlineData(AccessMode.Audit)]
+    public async Task OpenStore_LimitsAKeyToItsUser_AndPublishesOnlyUnderKnownNames(AccessMode mode)
+    {
+        using var own = new S3Fixture { Mode = mode };
+        await own.InitializeAsync();
+        try
+        {
+            var bucket = await own.CreateBucketAsync("private", "public");
+            var key = await IssueAsync(own, "app", $"{bucket}/own/");
+            using var user = own.Connect(key.Credential.Id, key.Token!);
+
+            await user.PutObjectAsync(new() { BucketName = bucket, Key = "own/new", ContentBody = "x" });
+            await RefusedAsync(403, "AccessDenied", user.GetObjectAsync(bucket, "private"));
+            await RefusedAsync(403, "AccessDenied", user.CopyObjectAsync(bucket, "private", bucket, "own/copy"));
+            await RefusedAsync(403, "AccessDenied", user.DeleteObjectAsync(bucket, "private"));
+            await RefusedAsync(403, "AccessDenied", user.ListBucketsAsync());
+
+            await own.S3.PutObjectAclAsync(new() { BucketName = bucket, Key = "public", ACL = S3CannedACL.PublicRead });
+            Assert.Equal(HttpStatusCode.OK, (await own.Http.GetAsync($"{own.Endpoint}/{bucket}/public")).StatusCode);
+            own.Http.DefaultRequestHeaders.Host = "page.example";
+            Assert.Equal(HttpStatusCode.Forbidden, (await own.Http.GetAsync($"{own.Endpoint}/{bucket}/public")).StatusCode);
+        }
+        finally
+        {
+            await own.DisposeAsync();
+        }
+    }
+
+    [Theory]
+    [InlineData("delete", "x-amz-expected-bucket-owner", "111122223333", 501)]
+    [InlineData("read", "x-amz-expected-bucket-owner", "111122223333", 501)]
+    [InlineData("delete", "x-amz-mfa", "serial 123456", 501)]
+    [InlineData("delete", "If-Unmodified-Since", "yesterday", 400)]
+    [InlineData("delete many", "If-Match", "other", 501)]
+    [InlineData("copy", "x-amz-source-expected-bucket-owner", "111122223333", 501)]
+    [InlineData("copy", "x-amz-copy-source-range", "bytes=0-0", 501)]
+    [InlineData("copy", "x-amz-copy-source-if-unmodified-since", "yesterday", 400)]
+    public async Task Guard_IsRefused_IfItCannotBeHonoured(string operation, string header, string value, int status)
+    {
+        var bucket = await store.CreateBucketAsync("a", "b");
+        using var client = store.Connect(KeyId, Secret);
+        client.BeforeRequestEvent += (_, sent) => ((Amazon.Runtime.WebServiceRequestEventArgs)sent).Headers[header] = value;
+
+        await RefusedAsync(status, status == 501 ? "NotImplemented" : "InvalidArgument", operation switch
+        {
+            "read" => client.GetObjectAsync(bucket, "a"),
+            "delete" => client.DeleteObjectAsync(bucket, "a"),
+            "delete many" => client.DeleteObjectsAsync(new() { BucketName = bucket, Objects = [new() { Key = "a" }] }),
+            _ => client.CopyObjectAsync(bucket, "b", bucket, "a"),
+        });
+
+        Assert.Equal("a"u8.ToArray(), await store.ReadAsync(bucket, "a"));
+    }
+
     [Fact]
     public void StoredKey_KeepsItsForm_AndHidesItsSecretInText()
     {

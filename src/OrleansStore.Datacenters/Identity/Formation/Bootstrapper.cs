@@ -7,6 +7,7 @@ namespace OrleansStore.Datacenters.Identity.Formation;
 internal sealed class Bootstrapper(
     FormationState state,
     PeerReports peers,
+    PlaintextGuard plaintext,
     TopologyRegister register,
     DataDirectorySetup setup,
     ProgramRelease program,
@@ -53,6 +54,7 @@ internal sealed class Bootstrapper(
                 FormationDecision.Wait("no datacenter that holds the store has been reached yet"),
             FormationStep.Join when JoinedTopology.IsAwaited(state.Topology, peers.Identities.Values, register.ReceivedStates.Count()) =>
                 FormationDecision.Wait("no datacenter that holds the store has sent its current topology yet"),
+            FormationStep.Form when plaintext.AwaitsReport => FormationDecision.Wait("a datacenter has not reported its release yet"),
             _ => decision,
         };
     }

@@ -15,10 +15,16 @@ internal sealed class FeatureLevelUpgrader(
     /// <summary>The feature level that all programs of this datacenter support; 0 if a silo has not reported.</summary>
     public ushort SupportedLevel { get; set; } = program.Supported;
 
+    /// <summary>Whether this silo has a master key, which it reports with its release.</summary>
+    public bool IsEncrypted { get; init; }
+
     /// <inheritdoc cref="IHelloExchange.Release"/>
     public PeerRelease? Release => program.LinkLevel < PeerIdentity.ReleaseLevel
         ? null
-        : new PeerRelease(SupportedLevel, state.Record.MinimumLevels.Own, state.Record.MinimumLevels.Store, _dueLevel, program.Name);
+        : new PeerRelease(SupportedLevel, state.Record.MinimumLevels.Own, state.Record.MinimumLevels.Store, _dueLevel, program.Name)
+        {
+            IsEncrypted = IsEncrypted,
+        };
 
     public string? DescribePending() => state.Own.HoldsStore ? VersionReport.DescribePending(state.Record, program, time.GetUtcNow()) : null;
 

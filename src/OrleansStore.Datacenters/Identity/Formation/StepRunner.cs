@@ -7,6 +7,7 @@ namespace OrleansStore.Datacenters.Identity.Formation;
 internal sealed class StepRunner(
     FormationState state,
     PeerReports peers,
+    PlaintextGuard plaintext,
     Bootstrapper bootstrapper,
     RestoreDetector restores,
     OutdatedDataHandler outdated,
@@ -117,7 +118,8 @@ internal sealed class StepRunner(
 
     /// <returns>Whether a step was taken, in which case more steps may follow.</returns>
     private ValueTask<bool> StepAsync() =>
-        _joinCompleted is { } completed ? BecomeMemberAsync(completed)
+        plaintext.FindRefusal() is { } refusal ? throw new StoreException(ErrorCode.IdentityMismatch, refusal)
+        : _joinCompleted is { } completed ? BecomeMemberAsync(completed)
         : state.Own.HoldsStore ? MaintainAsync()
         : bootstrapper.StepAsync();
 
@@ -158,7 +160,7 @@ internal sealed class StepRunner(
             // Only a shared database passes an outage on. SharedUplink opens a new formation when the database is back.
             logger.LogInterrupted(state.Own.Name, exception.Message);
         }
-        else if (exception is not StoreException { Code: ErrorCode.DataOutdated })
+        else if (exception is not StoreException { Code: ErrorCode.DataOutdated or ErrorCode.IdentityMismatch })
         {
             logger.LogFailed(exception, state.Own.Name);
         }

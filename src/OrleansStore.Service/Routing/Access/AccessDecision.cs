@@ -17,7 +17,7 @@ internal struct AccessDecision(AccessControl control, ClaimsPrincipal principal,
     private TableFreshness _tolerated = TableFreshness.Stale;
 
     /// <summary>The mode, read once so that all checks of the request agree.</summary>
-    public AccessMode Mode { get; } = control.Mode;
+    public AccessMode Mode { get; } = control.ModeFor(principal);
 
     /// <inheritdoc cref="RequestContext.UsesFrontRecords"/>
     public bool UsesFrontRecords { get; init; }
