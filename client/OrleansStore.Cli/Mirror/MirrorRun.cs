@@ -50,7 +50,8 @@ internal sealed class MirrorRun(CliSession session, IMirrorSource source, Mirror
     }
 
     private static bool IsTemporary(Exception failure) => failure is SourceException { Fault: not SourceFault.Refused } or StoreException { IsTransient: true }
-        or StoreException { Code: ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.OutcomeUnknown or ErrorCode.LeaseEnded or ErrorCode.Compacted };
+        or StoreException { Code: ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.OutcomeUnknown or ErrorCode.LeaseEnded or ErrorCode.Compacted }
+        or StoreException { Code: ErrorCode.PreconditionFailed };
 
     /// <summary>Runs the copy together with the keep-alives and the watch for other clients. The first of them to end stops the others.</summary>
     private async Task<ExitCode> RunPassAsync(CancellationToken cancellationToken)
@@ -73,9 +74,9 @@ internal sealed class MirrorRun(CliSession session, IMirrorSource source, Mirror
         async Task<ExitCode> WorkAsync()
         {
             await opened.Task.WaitAsync(pass.Token);
-            var writer = new MirrorWriter(target, leases, session.Notify);
+            var writer = new MirrorWriter(target, leases, session.Notify) { Overwrites = Overwrites && !_hasCopied };
             await CopyAsync(listing.Revision, listing.Records, writer, pass.Token);
-            (_hasCopied, _pause) = (true, FirstPause);
+            (_hasCopied, _pause, writer.Overwrites) = (true, FirstPause, false);
             Report("copied", "Copied", listing.Revision, writer);
             return Follows ? await FollowAsync(listing.Revision, writer, pass.Token) : await MirrorCheck.RunAsync(session, source, target, pass.Token);
         }
@@ -83,7 +84,7 @@ internal sealed class MirrorRun(CliSession session, IMirrorSource source, Mirror
 
     private async Task CopyAsync(ulong revision, IAsyncEnumerable<SourceRecord> records, MirrorWriter writer, CancellationToken cancellationToken)
     {
-        var mayBeEmpty = (Overwrites && !_hasCopied) || !await target.RequireOnlyMirroredAsync(cancellationToken);
+        var mayBeEmpty = writer.Overwrites || !await target.RequireOnlyMirroredAsync(cancellationToken);
         await target.StayAboveAsync(revision, cancellationToken);
         var checkedRecords = RequireAnyAsync(records, mayBeEmpty);
         await foreach (var pair in Comparison.MergeAsync(checkedRecords, target.ScanAsync(includeValues: true, cancellationToken), cancellationToken))

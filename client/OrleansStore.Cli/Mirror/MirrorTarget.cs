@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
@@ -74,6 +75,15 @@ internal sealed class MirrorTarget(CliSession session, string keyspace, ReadOnly
 
         return hasRecords;
     }
+
+    /// <summary>Returns guards that hold until one of the keys changes. The watch alone reports another client's write too late to protect it.</summary>
+    /// <exception cref="FailureException">No mirror wrote the record of a key, and it may not be overwritten.</exception>
+    public async Task<ImmutableArray<Guard>> GuardAsync(IReadOnlyList<StoreKey> keys, bool overwrites, CancellationToken cancellationToken) =>
+    [
+        .. keys.Zip(await Store.GetManyAsync(keys, cancellationToken), (key, item) => item is null ? Guard.NotExists(key)
+            : overwrites || IsMirrored(item) ? Guard.RevisionIn(key, item.Revision)
+            : throw InUse(key)),
+    ];
 
     /// <summary>Watches the target until it is cancelled, and sets <paramref name="opened"/> once no write can be missed.</summary>
     /// <exception cref="FailureException">Another client has put a record.</exception>

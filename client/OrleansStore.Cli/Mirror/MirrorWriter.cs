@@ -16,6 +16,9 @@ internal sealed class MirrorWriter(MirrorTarget target, StandInLeases leases, Ac
     private readonly HashSet<StoreKey> _keys = [];
     private int _bytes;
 
+    /// <summary>Whether it may replace records that no mirror wrote.</summary>
+    public bool Overwrites { get; set; }
+
     public long Written { get; private set; }
 
     public long Deleted { get; private set; }
@@ -62,7 +65,8 @@ internal sealed class MirrorWriter(MirrorTarget target, StandInLeases leases, Ac
     {
         if (_batch.Count > 0)
         {
-            await target.CommitAsync(new Transaction([], [.. _batch]), cancellationToken);
+            var guards = await target.GuardAsync([.. _keys], Overwrites, cancellationToken);
+            await target.CommitAsync(new Transaction(guards, [.. _batch]), cancellationToken);
             _batch.Clear();
             _keys.Clear();
             _bytes = 0;

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Cli.Mirror;
 using OrleansStore.Cli.Mirror.Sources;
+using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
 
@@ -81,6 +82,27 @@ public sealed class MirrorTests(StoreFixture real) : IAsyncLifetime, IDisposable
         Assert.Equal("after the switch", await Target.GetTextAsync("b"));
         (await RunAsync("--once", "--overwrite")).Ends(ExitCode.Ok);
         Assert.Equal("1", await Target.GetTextAsync("b"));
+    }
+
+    // No watch runs here, as if it lagged behind.
+    [Fact]
+    public async Task Writer_NeverReplacesTheRecordOfAClient()
+    {
+        var host = new CliHost { Input = Stream.Null, Output = Stream.Null, Error = TextWriter.Null, Variable = static _ => null };
+        var timeout = TimeSpan.FromMinutes(1);
+        using var session = new CliSession(host, [.. real.Addresses], OutputFormat.Json, timeout, namespaceName: null) { PageTimeout = timeout };
+        var target = new MirrorTarget(session, _keyspace, prefix: default);
+        await target.PrepareAsync(default);
+        var writer = new MirrorWriter(target, new StandInLeases(target.Store, TimeProvider.System), static _ => { });
+        await writer.AddAsync(new SourceRecord([.. "a"u8], [.. "stale"u8]), default);
+        var guards = await target.GuardAsync([StoreKey.FromText("a")], overwrites: false, default);
+
+        (await _ostore.RunAsync("put", "a", "after the switch", "-k", _keyspace)).Ends(ExitCode.Ok);
+
+        await Assert.ThrowsAsync<FailureException>(() => writer.FlushAsync(default).AsTask());
+        var late = new Transaction(guards, [Operation.Delete(StoreKey.FromText("a"))]);
+        Assert.Equal(ErrorCode.PreconditionFailed, (await Assert.ThrowsAsync<StoreException>(() => target.CommitAsync(late, default).AsTask())).Code);
+        Assert.Equal("after the switch", await Target.GetTextAsync("a"));
     }
 
     [Fact]
