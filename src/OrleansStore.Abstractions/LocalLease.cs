@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 
 namespace OrleansStore;
 
@@ -45,6 +46,9 @@ internal readonly record struct LocalLease(TimeSpan TimeToLive, LeaseEnd End = L
 
     /// <summary>Returns the number from which <see cref="IdOf"/> made an id, or null for any other id.</summary>
     public static long? NumberOf(LeaseId lease) => lease.Value <= ulong.MaxValue ? unchecked((long)(ulong)lease.Value) : null;
+
+    /// <summary>Returns whether a key is that of a lock or an election of etcd, whose name ends with the number of its lease in hexadecimal.</summary>
+    public static bool IsLockKey(StoreKey key, long number) => key.Bytes.Span.EndsWith(Encoding.ASCII.GetBytes($"/{number:x}"));
 
     /// <summary>Decodes the value of a lease's record. Returns null if it is not the value of a local lease.</summary>
     public static LocalLease? Read(ReadOnlySpan<byte> value)

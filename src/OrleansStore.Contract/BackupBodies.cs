@@ -40,7 +40,7 @@ internal sealed record BackupStatusEntry(string Name, bool Readable, TimeSpan? E
 /// <summary>The schedule of a target.</summary>
 /// <param name="Every">The time between two backups, from 10s to 30d.</param>
 /// <param name="Keep">The retention, such as <c>24h,14d,8w</c>: all backups of 24 hours, daily ones of 14 days, and weekly ones of 8 weeks.</param>
-/// <param name="Exclude">At most 50 keyspaces to leave out.</param>
+/// <param name="Exclude">At most 50 keyspaces that no backup in the target gets. Without the member, the target keeps its exclusions.</param>
 internal sealed record BackupScheduleBody(TimeSpan Every, string Keep, IReadOnlyList<string>? Exclude = null);
 
 /// <summary>A backup. If its manifest cannot be read, the counts are 0.</summary>
@@ -62,10 +62,11 @@ internal sealed record BackupScheduleBody(TimeSpan Every, string Keep, IReadOnly
 /// <param name="Omissions">If it is partial, the number of files and keyspaces that could not be read. Its notes name them.</param>
 /// <param name="Excluded">The keyspaces that were left out on request.</param>
 /// <param name="Period">In a folded list, the period that ends with this backup. Its other backups are not listed.</param>
+/// <param name="PartialKeyspaces">If it is partial, the keyspaces that lack something. Without the member, any may.</param>
 internal sealed record BackupEntry(
     string Id, string Target, string Store, bool Own, WallTime Time, bool Consistent, bool Encrypted, IReadOnlyList<string> Keyspaces, long Records, long Bytes,
     long StoredBytes, long WrittenBytes, string? Key = null, WallTime? Verified = null, string? Damage = null, int? Omissions = null,
-    IReadOnlyList<string>? Excluded = null, BackupPeriodEntry? Period = null);
+    IReadOnlyList<string>? Excluded = null, BackupPeriodEntry? Period = null, IReadOnlyList<string>? PartialKeyspaces = null);
 
 /// <summary>An unbroken series of frequent, intact backups.</summary>
 /// <param name="First">The id of the oldest one.</param>
@@ -91,13 +92,19 @@ internal sealed record BackupKeyspaceEntry(string Name, int Buckets, long Record
 /// <summary>A page of the records in a backup. They are in key order only within each bucket.</summary>
 /// <param name="Records">The records. There can be none although more pages follow.</param>
 /// <param name="Next">The cursor of the next page.</param>
-internal sealed record BackupRecordsAnswer(IReadOnlyList<BackupRecordEntry> Records, int? Next = null);
+/// <param name="HasFiles">On the first page, true if files have the prefix too. The pages lack them.</param>
+internal sealed record BackupRecordsAnswer(IReadOnlyList<BackupRecordEntry> Records, int? Next = null, bool? HasFiles = null);
 
-/// <summary>A record in a backup.</summary>
+/// <summary>A record in a backup or an export.</summary>
 /// <param name="Key">Its key, percent-encoded.</param>
 /// <param name="Revision">Its revision.</param>
 /// <param name="ContentType">Its content type; empty for none.</param>
 /// <param name="Value">Its value, in base64.</param>
 /// <param name="Flags">Its flags.</param>
 /// <param name="Expires">When it expires.</param>
-internal sealed record BackupRecordEntry(StoreKey Key, Revision Revision, string ContentType, byte[] Value, uint Flags, WallTime? Expires = null);
+/// <param name="UpperFlags">The upper 32 bits of the flags that a client of Consul has set.</param>
+/// <param name="Lease">In an export, its lease.</param>
+/// <param name="LeaseEnds">In an export, when it expires in a store that lacks its lease. A lock has no such time.</param>
+internal sealed record BackupRecordEntry(
+    StoreKey Key, Revision Revision, string ContentType, byte[] Value, uint Flags, WallTime? Expires = null, uint? UpperFlags = null, string? Lease = null,
+    WallTime? LeaseEnds = null);

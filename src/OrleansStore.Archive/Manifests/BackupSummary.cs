@@ -40,6 +40,12 @@ internal sealed record BackupSummary
     /// <summary>The keyspaces that were left out on request; null for none.</summary>
     public IReadOnlyList<string>? Excluded { get; init; }
 
+    /// <summary>True if the store had access control on; otherwise null, as in all backups of release 0.8 and earlier.</summary>
+    public bool? EnforcesRights { get; init; }
+
+    /// <summary>True if an early expiry is a <see cref="Chunks.RelativeExpiry"/>; null in the backups of release 0.8 and earlier.</summary>
+    public bool? UsesRelativeExpiries { get; init; }
+
     /// <summary>Under a frequent schedule, the backup that this one builds on. All its other objects belong to later runs.</summary>
     public BackupId? Parent { get; init; }
 

@@ -13,6 +13,8 @@ internal sealed record Retention(int Hours, int Days, int Weeks)
     public const string Syntax = "up to three periods such as 24h,14d,8w: hours for all backups, days for daily ones, and weeks for weekly ones, each to 9999";
 
     private const int MaxCount = 9999;
+    private const int DefaultHours = 24;
+    private const int DefaultDays = 7;
     private const long DaySeconds = 86_400;
 
     // 1 January 1970 was a Thursday.
@@ -32,7 +34,9 @@ internal sealed record Retention(int Hours, int Days, int Weeks)
             }
         }
 
-        retention = new Retention(counts.GetValueOrDefault('h'), counts.GetValueOrDefault('d'), counts.GetValueOrDefault('w'));
+        // The user of "7d" expects to keep this morning's backup, and the user of "8w" that of yesterday.
+        var weeks = counts.GetValueOrDefault('w');
+        retention = new Retention(counts.GetValueOrDefault('h', DefaultHours), counts.GetValueOrDefault('d', weeks > 0 ? DefaultDays : 0), weeks);
         return true;
     }
 
@@ -61,9 +65,7 @@ internal sealed record Retention(int Hours, int Days, int Weeks)
     /// <summary>Returns whether a time lies in one of the periods, if they end at <paramref name="end"/>.</summary>
     public bool Reaches(DateTimeOffset time, DateTimeOffset end) => IsInHours(time, end) || IsIn(Days, DayOf, time, end) || IsIn(Weeks, WeekOf, time, end);
 
-    public override string ToString() => this is (0, 0, 0)
-        ? "0h"
-        : string.Join(',', new[] { (Hours, 'h'), (Days, 'd'), (Weeks, 'w') }.Where(part => part.Item1 > 0).Select(part => $"{part.Item1}{part.Item2}"));
+    public override string ToString() => $"{Hours}h{(Days > 0 || Weeks > 0 ? $",{Days}d" : null)}{(Weeks > 0 ? $",{Weeks}w" : null)}";
 
     private static long DayOf(DateTimeOffset time) => time.ToUnixTimeSeconds() / DaySeconds;
 

@@ -13,7 +13,8 @@ internal static class BackupAnswers
             backup.Id.ToString(), target, backup.Store.ToString(), isOwn, TimeOf(backup.Time),
             !backup.Id.IsRescue, summary?.KeyId is not null, summary?.Keyspaces ?? [], summary?.Records ?? 0, summary?.Bytes ?? 0, summary?.StoredBytes ?? 0,
             summary?.WrittenBytes ?? 0, summary?.KeyId, backup.Verified, backup.Damage, summary?.Omissions, summary?.Excluded,
-            backup.Period is { } period ? new(period.First.ToString(), TimeOf(period.From), period.Count, period.Every, period.WrittenBytes) : null);
+            backup.Period is { } period ? new(period.First.ToString(), TimeOf(period.From), period.Count, period.Every, period.WrittenBytes) : null,
+            summary?.PartialKeyspaces);
     }
 
     public static RestorableEntry? EntryOf(BackupSummary? restorable, DateTimeOffset now) => restorable is null ? null : new(
@@ -26,11 +27,11 @@ internal static class BackupAnswers
         return new BackupAnswer(entry, [.. keyspaces], manifest.Notes);
     }
 
-    public static BackupRecordsAnswer AnswerOf(RecordPage page) => new([.. page.Records.Select(EntryOf)], page.Next);
+    public static BackupRecordsAnswer AnswerOf(RecordPage page) => new([.. page.Records.Select(EntryOf)], page.Next, page.HasFiles ? true : null);
+
+    public static BackupRecordEntry EntryOf(StoreRecord record) => new(
+        record.Key, record.ModifyRevision, record.ContentType, record.Value.ToArray(), record.Flags,
+        record.ExpiresAt == WallTime.Max ? null : record.ExpiresAt, record.UpperFlags == 0 ? null : record.UpperFlags);
 
     private static WallTime TimeOf(DateTimeOffset time) => new(time.ToUnixTimeMilliseconds());
-
-    private static BackupRecordEntry EntryOf(StoreRecord record) => new(
-        record.Key, record.ModifyRevision, record.ContentType, record.Value.ToArray(), record.Flags,
-        record.ExpiresAt == WallTime.Max ? null : record.ExpiresAt);
 }

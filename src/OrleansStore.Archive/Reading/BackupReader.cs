@@ -78,7 +78,9 @@ internal sealed class BackupReader
             ? await _objects.ReadChunkAsync(bucket.Chunks, slice, new byte[bucket.Chunks[slice].Object.Bytes], cancellationToken)
             : await BucketSlices.Of(bucket).ReadAsync(slice, _cache.ReadAsync, cancellationToken);
         records.RemoveAll(static record => record.IsTombstone);
-        return records;
+        return Manifest.Summary is { UsesRelativeExpiries: true, Time: var time }
+            ? records.ConvertAll(each => each with { Record = RelativeExpiry.Resolve(each.Record, time) })
+            : records;
     }
 
     public async Task<ReadOnlyMemory<byte>> ReadBlobAsync(BlobReference blob, CancellationToken cancellationToken)

@@ -11,6 +11,9 @@ internal sealed record RecordPage(IReadOnlyList<StoreRecord> Records, int? Next)
     private const int EnoughBytes = 512 * 1024;
     private const int RecordOverheadBytes = 64;
 
+    /// <summary>On the first page, whether files or old versions have the prefix.</summary>
+    public bool HasFiles { get; private init; }
+
     /// <summary>Reads a page of the records that have a prefix. It leaves out files, users and roles.</summary>
     /// <param name="reader">The backup.</param>
     /// <param name="keyspace">The name of the keyspace.</param>
@@ -23,6 +26,9 @@ internal sealed record RecordPage(IReadOnlyList<StoreRecord> Records, int? Next)
         var summary = reader.Manifest.Summary;
         var buckets = reader.Manifest.Keyspaces.FirstOrDefault(each => each.Name == keyspace)?.Buckets ?? throw new StoreException(
             ErrorCode.NotFound, $"Backup {summary.Id} has no such keyspace. It has: {string.Join(", ", summary.Keyspaces)}.");
+        var hasFiles = cursor == 0 && await ((NamespaceId[])[NamespaceId.Files, NamespaceId.Versions]).ToAsyncEnumerable()
+            .SelectMany(space => buckets.ToAsyncEnumerable().SelectMany(bucket => reader.ReadPrefixAsync(bucket, space, prefix, cancellationToken)))
+            .AnyAsync(cancellationToken);
         List<StoreRecord> records = [];
         var (position, chunks, bytes) = (0, 0, 0L);
         var slices = buckets.SelectMany(static bucket => Enumerable.Range(0, BucketSlices.Of(bucket).Count), static (bucket, i) => (bucket, i));
@@ -35,7 +41,7 @@ internal sealed record RecordPage(IReadOnlyList<StoreRecord> Records, int? Next)
 
             if (chunks++ == MaxChunks || bytes >= EnoughBytes)
             {
-                return new RecordPage(records, position - 1);
+                return new RecordPage(records, position - 1) { HasFiles = hasFiles };
             }
 
             foreach (var (record, _) in await reader.ReadSliceAsync(bucket, index, cancellationToken))
@@ -48,6 +54,6 @@ internal sealed record RecordPage(IReadOnlyList<StoreRecord> Records, int? Next)
             }
         }
 
-        return new RecordPage(records, Next: null);
+        return new RecordPage(records, Next: null) { HasFiles = hasFiles };
     }
 }

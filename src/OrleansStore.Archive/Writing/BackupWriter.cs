@@ -54,6 +54,12 @@ internal sealed class BackupWriter
     /// <summary>The names of the keyspaces that the run is to leave out.</summary>
     public IReadOnlyList<string> Excluded { get; set; } = [];
 
+    /// <summary>Whether the store has access control on.</summary>
+    public bool EnforcesRights { get; set; }
+
+    /// <summary>Whether an early expiry of its records is a <see cref="Chunks.RelativeExpiry"/>.</summary>
+    public bool UsesRelativeExpiries { get; set; }
+
     /// <summary>The time at which all buckets were done. A frequent schedule rests after a long run.</summary>
     public DateTimeOffset? Ended { get; set; }
 
@@ -379,6 +385,8 @@ internal sealed class BackupWriter
                 Omissions = attempt.OmissionCount > 0 ? attempt.OmissionCount : null,
                 PartialKeyspaces = attempt.OmissionCount > 0 ? [.. attempt.PartialKeyspaces] : null,
                 Excluded = Excluded.Count > 0 ? Excluded : null,
+                EnforcesRights = EnforcesRights ? true : null,
+                UsesRelativeExpiries = UsesRelativeExpiries ? true : null,
                 ShortHistory = attempt.ShortHistory.Count > 0 ? [.. attempt.ShortHistory] : null,
             };
             summary = Options.IsFrequent ? summary with { Parent = _parent?.Id, Runner = Options.Runner ?? _parent?.Runner, Ended = Ended } : summary;

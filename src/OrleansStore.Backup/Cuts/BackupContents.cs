@@ -8,7 +8,7 @@ internal static class BackupContents
 {
     /// <param name="record">A record of any namespace.</param>
     /// <param name="withCredentials">Whether the backup is encrypted, and may therefore hold token hashes and S3 secrets.</param>
-    /// <remarks>It holds no record with an owner, because a restore acts as if every lease had expired.</remarks>
+    /// <remarks>A record that still has an owner is left out. See <see cref="LeasedRecords"/>.</remarks>
     public static bool Includes(StoreRecord record, bool withCredentials) => record.Owner is null && Includes(record.Key, withCredentials);
 
     /// <summary>Whether a backup holds the record of a key, if that has no owner.</summary>
@@ -25,7 +25,7 @@ internal static class BackupContents
         return stored.Namespace != NamespaceId.Contents || ContentKeys.KindOf(key) is ContentKind.Block or ContentKind.Layout;
     }
 
-    /// <summary>Gives a versioned file an expiry in place of its lease, so that a restore keeps it as an old version.</summary>
+    /// <summary>Gives a versioned file whose lease has ended an expiry, so that a restore keeps it as an old version.</summary>
     public static StoreRecord KeepVersion(StoreRecord record) =>
         record.Owner is not null && RestoreRules.OutlivesExpiry(record.Key.Namespace, record.Value.Span)
             ? record with { Owner = null, ExpiresAt = new WallTime(FileRecordLayout.Decode(record).Modified.ToUnixTimeMilliseconds()) }

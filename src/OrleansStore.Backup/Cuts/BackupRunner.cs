@@ -53,6 +53,15 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         }
     }
 
+    /// <summary>Finds a cut for an export. The caller disposes of it.</summary>
+    /// <exception cref="StoreException">The message tells the operator why there is none.</exception>
+    public async Task<(Cut Cut, CutReader Reader)> OpenAsync(CancellationToken cancellationToken)
+    {
+        await LevelGate.RequireAsync(router.Status, router.Time, "A consistent export", cancellationToken);
+        var cut = await new CutFinder(router, silo, random, hold).FindAsync(cancellationToken);
+        return (cut, new CutReader(cut, router, silo));
+    }
+
     public static BackupKeyspace Describe(Topology topology, KeyspaceStatus keyspace, int buckets) =>
         new(keyspace.Id.Value, keyspace.Name, buckets)
         {
@@ -89,6 +98,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         List<KeyspaceStatus> unavailable = keyspaces.FindAll(keyspace => cut.Unavailable.Contains(keyspace.Id));
         keyspaces.RemoveAll(unavailable.Contains);
         var described = keyspaces.Select(keyspace => Describe(topology, keyspace, topology.CountOf(keyspace.Id).Value));
+        (writer.EnforcesRights, writer.UsesRelativeExpiries) = (router.Access.Mode == AccessMode.On, true);
         writer.Begin(DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds), topology.Epoch.Value, described);
         unavailable.ForEach(keyspace =>
             writer.AddOmission(keyspace.Name, $"The keyspace {keyspace.Name} was left out, because one of its buckets has no majority."));
@@ -113,7 +123,8 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         var buckets = cut.Placement.In(keyspace.Id)!.Buckets.ToList();
         var blocks = new BlockReader(await router.Directory.OpenAsync(keyspace.Name, cancellationToken));
         var usesLayers = router.Environment.Client.FeatureFloor >= FeatureLevels.Contention;
-        var copier = new BucketCopier(blocks, withCredentials: writer.IsEncrypted) { KeepsUnusedBlocks = usesLayers && writer.Options.IsFrequent };
+        var leases = LeasedRecords.Of(cut, keyspace.Id, reader, cancellationToken);
+        var copier = new BucketCopier(blocks, leases, writer.IsEncrypted, cut.Time) { KeepsUnusedBlocks = usesLayers && writer.Options.IsFrequent };
         var saver = new BucketSaver(cut, reader, keyspace, copier, writer) { Origin = Interlocked.Read(ref _origin), UsesLayers = usesLayers };
         await Workers.ForEachAsync(buckets, ConcurrentBuckets, saver.SaveAsync, cancellationToken);
         if (!blocks.Unreadable.IsEmpty)
@@ -131,8 +142,8 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
                     break;
                 }
 
-                if (name.Key.Namespace.HoldsFiles && BackupContents.KeepVersion(name).Owner is null
-                    && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var error))
+                if (name.Key.Namespace.HoldsFiles && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var error)
+                    && await copier.SelectAsync(name) is not null)
                 {
                     var old = name.Key.Namespace == NamespaceId.Versions ? $"the old version {VersionKeys.IdOf(name.Key.Bytes.Span)} of " : "";
                     var file = $"{old}the file '{VersionKeys.NameOf(name.Key).GetText()}' of the keyspace {keyspace.Name}";

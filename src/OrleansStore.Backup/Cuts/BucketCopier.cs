@@ -1,4 +1,5 @@
 using System.Buffers;
+using OrleansStore.Archive.Chunks;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Writing;
 using OrleansStore.Buckets.Replicas;
@@ -8,8 +9,10 @@ namespace OrleansStore.Backup.Cuts;
 
 /// <summary>Copies the records that a backup holds, and the bytes of their blocks, from one bucket to its writer. Safe for concurrent use.</summary>
 /// <param name="blocks">Reads the blocks of the bucket's keyspace.</param>
+/// <param name="leases">Reads the leases of that keyspace.</param>
 /// <param name="withCredentials">Whether credentials are copied.</param>
-internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
+/// <param name="time">The instant of the backup.</param>
+internal sealed class BucketCopier(BlockReader blocks, LeasedRecords leases, bool withCredentials, WallTime time)
 {
     // About 3 MB for each bucket that is being copied.
     private const int MaxUnusedEntries = 65_536;
@@ -24,15 +27,15 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
     public async Task<CopyTraits> CopyAsync(Func<StoreKey?, IAsyncEnumerable<StoreRecord>> records, BucketWriter writer, CancellationToken cancellationToken)
     {
         var (unused, hasReadAhead, traits) = (new UnusedBlocks(MaxUnusedEntries), false, CopyTraits.None);
-        var released = new ReleasedRecords(records);
         await foreach (var listed in records(null))
         {
+            var selected = await SelectAsync(listed);
             if (listed.Key.Namespace == NamespaceId.Files)
             {
-                unused.Observe(BackupContents.KeepVersion(listed));
+                unused.Observe(selected ?? listed);
             }
 
-            if (await SelectAsync(listed, released) is not { } record)
+            if (selected is not { } record)
             {
                 continue;
             }
@@ -64,7 +67,7 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
     public async Task<CopyTraits> CopyChangesAsync(
         CutReader reader, DecidedBucket bucket, ChangedKeys keys, LayerBasis basis, LayerWriter layer, CancellationToken cancellationToken)
     {
-        var (released, traits) = (new ReleasedRecords(after => reader.ListAsync(bucket, after, cancellationToken)), CopyTraits.None);
+        var traits = CopyTraits.None;
         await foreach (var (key, found) in reader.LookUpAsync(bucket, keys.ToSortedList(), cancellationToken))
         {
             var wasSaved = keys[key] switch
@@ -74,7 +77,7 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
                 PreviousKind.Owned when !basis.HasLeasedRecords => false,
                 _ => await layer.HadAsync(key, cancellationToken),
             };
-            if (found is not null && await SelectAsync(found, released) is { } record)
+            if (found is not null && await SelectAsync(found) is { } record)
             {
                 var writer = await layer.BeginPutAsync(key, isNew: !wasSaved, cancellationToken);
                 traits |= await AddAsync(record, writer, cancellationToken) | (found.Owner is null ? CopyTraits.None : CopyTraits.HasLeasedRecords);
@@ -86,6 +89,20 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
         }
 
         return traits;
+    }
+
+    /// <summary>Returns a record as a backup holds it, or null if it is left out.</summary>
+    public async ValueTask<StoreRecord?> SelectAsync(StoreRecord stored)
+    {
+        // An expiry that is long past must not look like a relative one.
+        var record = RelativeExpiry.IsRelative(stored.ExpiresAt) && stored.ExpiresAt < time ? stored with { ExpiresAt = WallTime.Zero } : stored;
+        record = await leases.FindLifetimeAsync(record) switch
+        {
+            null => BackupContents.KeepVersion(record),
+            { } lifetime when lifetime == LeasedRecords.Permanent || record.ExpiresAt - time <= lifetime => record with { Owner = null },
+            { } lifetime => record with { Owner = null, ExpiresAt = RelativeExpiry.Of(lifetime) },
+        };
+        return BackupContents.Includes(record, withCredentials) ? record : null;
     }
 
     // Layouts, trash entries and uploads sort after the blocks that they describe.
@@ -101,10 +118,6 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
             unused.Observe(record);
         }
     }
-
-    /// <summary>Returns a record as a backup holds it, or null if it is left out.</summary>
-    private async ValueTask<StoreRecord?> SelectAsync(StoreRecord stored, ReleasedRecords released) =>
-        await released.AfterExpiryAsync(BackupContents.KeepVersion(stored)) is var record && BackupContents.Includes(record, withCredentials) ? record : null;
 
     private async ValueTask<CopyTraits> AddAsync(StoreRecord record, BucketWriter writer, CancellationToken cancellationToken)
     {

@@ -50,7 +50,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
                 if (attempt == MaxAttempts)
                 {
-                    throw Unavailable($"The backup found no consistent state of the store in {MaxAttempts} attempts. In the last one, {obstacle}");
+                    throw Unavailable($"No consistent state of the store was found in {MaxAttempts} attempts. In the last one, {obstacle}");
                 }
 
                 await Task.Delay(_hold * Math.Min(attempt, MaxPauseInHolds), router.Time, cancellationToken);
@@ -161,7 +161,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
             if (bucket.Keyspace == KeyspaceId.Default)
             {
-                throw Unavailable($"A backup needs a majority of {Describe(placement, bucket)}, but it has none. See 'ostore status'.");
+                throw Unavailable($"A backup or an export needs a majority of {Describe(placement, bucket)}, but it has none. See 'ostore status'.");
             }
 
             ImmutableInterlocked.Update(ref _unavailable, keyspaces => keyspaces.Add(bucket.Keyspace));

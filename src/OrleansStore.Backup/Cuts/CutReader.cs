@@ -63,11 +63,9 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
     /// <param name="cancellationToken">Ends the list.</param>
     public async IAsyncEnumerable<StoreRecord> ListAsync(DecidedBucket bucket, StoreKey? after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var request = RequestOf(bucket.Id, CutQuery.Records) with { Parts = bucket.Committed };
         for (var hasMore = true; hasMore;)
         {
-            var page = await AskAsync(bucket.Id, request with { AfterKey = after }, cancellationToken);
-            await router.Environment.Admission.YieldAsync(page.Records.Sum(static each => each.Bytes.Length), cancellationToken);
+            var page = await ReadPageAsync(bucket, after, cancellationToken);
             foreach (var packed in page.Records)
             {
                 var record = packed.ToRecord();
@@ -77,6 +75,14 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
 
             hasMore = page.HasMore;
         }
+    }
+
+    /// <summary>Reads one page of <see cref="ListAsync"/>.</summary>
+    public async Task<CutAnswer> ReadPageAsync(DecidedBucket bucket, StoreKey? after, CancellationToken cancellationToken)
+    {
+        var page = await AskAsync(bucket.Id, RequestOf(bucket.Id, CutQuery.Records) with { Parts = bucket.Committed, AfterKey = after }, cancellationToken);
+        await router.Environment.Admission.YieldAsync(page.Records.Sum(static each => each.Bytes.Length), cancellationToken);
+        return page;
     }
 
     /// <summary>Adds the changes of a bucket after a revision and up to the cut, without those of its prepared transactions.</summary>

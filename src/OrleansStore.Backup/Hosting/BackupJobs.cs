@@ -20,8 +20,8 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     /// <summary>Returns the error with which the run of a partial backup ends.</summary>
     public static StoreException PartialFailure(BackupSummary backup) => new(
         ErrorCode.BackupDamaged,
-        $"Backup {backup.Id} is partial: {backup.Omissions} of the files or keyspaces could not be read. Everything else is saved and can be restored. " +
-        $"'ostore backup show {backup.Id}' names what it lacks.");
+        $"Backup {backup.Id} is partial: {backup.Omissions} of the files or keyspaces could not be read. " +
+        $"Everything else is saved, and --skip-damaged restores it. 'ostore backup show {backup.Id}' names what it lacks.");
 
     /// <summary>Makes a backup, which may be partial. Without the lock it is stored like a rescue, so that it shares no object with other runs.</summary>
     public async Task<BackupSummary> CreateAsync(RunnerLock held, BackupSpec spec, CancellationToken cancellationToken)
@@ -66,6 +66,7 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
             var summary = manifest.Summary;
             operation.AddNote($"The backup takes {ByteText.Of(summary.StoredBytes)}, of which this run wrote {ByteText.Of(summary.WrittenBytes)}.");
             AddNotes(writer.ResumedBytes > 0 ? [$"It uses {ByteText.Of(writer.ResumedBytes)} that unfinished runs had saved."] : []);
+            AddNotes(summary.Excluded is { } excluded ? [$"It excludes {string.Join(", ", excluded)}."] : []);
             AddNotes(manifest.Notes);
             await (held.IsHeld && newest is null ? service.Guard.CheckAsync(folder, cancellationToken) : Task.CompletedTask);
             return summary;

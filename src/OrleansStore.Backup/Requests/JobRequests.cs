@@ -51,7 +51,11 @@ internal sealed class CreateBackupRequest(string? target, BackupSpec? spec = nul
 
     private async Task CreateAsync(BackupJobs jobs, RunnerLock held, CancellationToken cancellationToken)
     {
-        var whole = (spec ?? new BackupSpec()) with { IsFrequent = await BackupSchedule.TryReadAsync(jobs.Folder, cancellationToken) is { IsFrequent: true } };
+        var whole = (spec ?? new BackupSpec()) with
+        {
+            IsFrequent = await BackupSchedule.TryReadAsync(jobs.Folder, cancellationToken) is { IsFrequent: true },
+            Excluded = [.. (await BackupSchedule.ReadExcludedAsync(jobs.Folder, cancellationToken)).Union(spec?.Excluded ?? [])],
+        };
         if (await jobs.CreateAsync(held, whole, cancellationToken) is { IsPartial: true } backup)
         {
             throw BackupJobs.PartialFailure(backup);

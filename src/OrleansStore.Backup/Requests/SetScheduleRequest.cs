@@ -10,6 +10,9 @@ namespace OrleansStore.Backup.Requests;
 /// <summary>Sets the schedule of a target, or turns it off with null. A backup that is due then starts at once.</summary>
 internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule) : BackupRequest<BackupSchedule?>
 {
+    /// <summary>Whether the exclusions of the target replace those of the given schedule.</summary>
+    public bool KeepsExclusions { get; init; }
+
     public override string OperationName => "set-backup-schedule";
 
     public override string ChangeDescription =>
@@ -25,9 +28,12 @@ internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule
         }
 
         await service.Guard.CheckAsync(service.Folder(target), cancellationToken);
-        await BackupSchedule.WriteAsync(service.Folder(target), schedule, cancellationToken);
+        var stored = schedule is not null && KeepsExclusions
+            ? schedule with { Excluded = await BackupSchedule.ReadExcludedAsync(service.Folder(target), cancellationToken) }
+            : schedule;
+        await BackupSchedule.WriteAsync(service.Folder(target), stored, cancellationToken);
         service.CheckScheduleSoon(target);
-        return schedule;
+        return stored;
     }
 
     // Each run lists all manifests, so too many would stop the schedule and its pruning. Longer intervals were released without a limit.

@@ -4,6 +4,7 @@ using OrleansStore.Archive.Writing;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
+using OrleansStore.Backup.Schedules;
 using OrleansStore.Service;
 
 namespace OrleansStore.Backup.Rescues;
@@ -41,7 +42,10 @@ internal sealed class RescueRequest(string? target, BackupId? fillFrom, bool isD
         {
             await (IsNewTarget ? Task.CompletedTask : service.Guard.CheckForRescueAsync(folder, token));
             await (AllowsPlaintext ? Task.CompletedTask : TargetGuard.RequireKeyAsync(folder, token));
-            return await BackupWriter.StartAsync(folder, BackupId.ForRescue(store, service.Time.GetUtcNow()), token);
+            var excluded = await BackupSchedule.ReadExcludedAsync(folder, token);
+            var writer = await BackupWriter.StartAsync(folder, BackupId.ForRescue(store, service.Time.GetUtcNow()), token);
+            writer.Excluded = excluded;
+            return writer;
         }
     }
 }

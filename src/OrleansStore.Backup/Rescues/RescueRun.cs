@@ -56,6 +56,14 @@ internal sealed class RescueRun
 
         var writer = await startWriter(cancellationToken);
         notes.ForEach(writer.AddNote);
+        foreach (var excluded in _keyspaces.FindAll(keyspace => writer.Excluded.Contains(keyspace.Name)))
+        {
+            operation.AddNote($"Keyspace {excluded.Name} is NOT saved, because the target excludes it. Rescue it to another target, or export it.");
+            _keyspaces.Remove(excluded);
+            buckets.RemoveAll(bucket => bucket.Keyspace == excluded.Name);
+        }
+
+        (writer.EnforcesRights, writer.UsesRelativeExpiries) = (_router.Access.Mode == AccessMode.On, true);
         (operation.Step, operation.Backup) = ("copying", writer.Id);
         operation.FollowRecords(() => writer.Records);
         try
@@ -98,7 +106,11 @@ internal sealed class RescueRun
         string keyspace, List<SurvivingBucket> buckets, TransactionDecisions transactions, BackupWriter writer, CancellationToken cancellationToken)
     {
         var blocks = new BlockReader(await _router.Directory.OpenAsync(keyspace, cancellationToken)) { UsesOnlySurvivors = true };
-        var (copier, changing) = (new BucketCopier(blocks, withCredentials: writer.IsEncrypted), 0);
+        var leases = new LeasedRecords(
+            key => buckets.Find(bucket => bucket.Contains(key)) is { Log: not null } home ? home.Id : null,
+            (id, after) => buckets.Where(bucket => bucket.Id == id).ToAsyncEnumerable()
+                .SelectMany(home => _survivors.ListAsync(home, transactions.CommitsOf(home.Holder), after, static _ => { }, cancellationToken)));
+        var (copier, changing) = (new BucketCopier(blocks, leases, writer.IsEncrypted, _router.Wall), 0);
         await Workers.ForEachAsync(buckets, ParallelCopies, CopyBucketAsync, cancellationToken);
         List<string> notes = [];
         if (changing > 0)

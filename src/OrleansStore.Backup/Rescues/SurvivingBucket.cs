@@ -30,7 +30,9 @@ internal sealed record SurvivingBucket(BucketId Id, string Keyspace, HashRange R
 
     public bool IsLost => Log is null && Filling is null;
 
-    public bool Contains(StoreRecord record) => Range.Splits == 0 || Range.Contains(record.Key.Namespace, record.Key.Bytes.Span);
+    public bool Contains(StoreRecord record) => Contains(record.Key);
+
+    public bool Contains(StoreKey key) => Range.Splits == 0 || Range.Contains(key.Namespace, key.Bytes.Span);
 
     public override string ToString() => $"{Keyspace}/{Id.Number}";
 }

@@ -59,12 +59,32 @@ internal static class RestorePlan
             throw Invalid($"The backup {spec.Backup} has no credentials, because it is not encrypted. Leave out --with-credentials, and create new ones.");
         }
 
+        if (manifest.Summary is { IsPartial: true, PartialKeyspaces: var partial } && !spec.SkipsDamaged
+            && (spec.Keyspace is null || partial?.Contains(spec.Keyspace) != false))
+        {
+            throw new StoreException(
+                ErrorCode.BackupDamaged,
+                $"The backup {spec.Backup} is partial, and 'ostore backup show {spec.Backup}' names what it lacks. Add --skip-damaged to restore the rest. " +
+                "Nothing was restored.");
+        }
+
         var sources = manifest.Keyspaces.Where(source => spec.Keyspace is null || source.Name == spec.Keyspace).ToList();
         return sources.Count > 0
             ? [.. sources.Select(source => PlanKeyspace(spec, source, topology)).OrderByDescending(static each => (each.IsDefault, each.FillsExisting))]
             : throw new StoreException(
                 ErrorCode.NotFound,
                 $"The backup {spec.Backup} has no keyspace '{spec.Keyspace}'. It has: {string.Join(", ", manifest.Summary.Keyspaces)}.");
+    }
+
+    /// <summary>Refuses to load the data of a closed store into another one that serves every caller.</summary>
+    public static void CheckAccess(BackupSummary backup, StoreId store, AccessMode mode)
+    {
+        if (backup.EnforcesRights == true && backup.Store != store && mode != AccessMode.On)
+        {
+            throw Refuse(
+                $"The store of the backup {backup.Id} had access control on, but this one serves every caller. Run 'ostore access mode on' with the root " +
+                "token first, or start a new store with --access on.");
+        }
     }
 
     /// <summary>Refuses plans that would destroy locked files, or whose versioned directories the store cannot take.</summary>

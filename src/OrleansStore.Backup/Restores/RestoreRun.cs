@@ -1,6 +1,7 @@
 using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Reading;
+using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Buckets.Restores;
 using OrleansStore.Placement;
@@ -29,6 +30,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     {
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         var plans = RestorePlan.Make(spec, SelectVersioning(reader.Manifest), router.Map.Topology, router.Wall);
+        RestorePlan.CheckAccess(reader.Manifest.Summary, BackupService.Of(router).StoreId, router.Access.Mode);
         RestorePlan.CheckVersions(plans, router.Map.Topology, router.Environment.Client.FeatureFloor);
         foreach (var plan in plans.Where(static plan => plan.FillsExisting))
         {

@@ -154,9 +154,8 @@ internal sealed class VerifiedKeyspace(BackupReader reader, BackupKeyspace sourc
             return CheckBlobsAsync(file, skip, cancellationToken);
         }
 
-        // A partial backup has said what it lacks. It still must not replace a keyspace unasked, because that may have the only copies.
-        var mayLackFiles = spec.SkipsDamaged || (reader.Manifest.Summary.IsPartial ? !spec.Replaces : !reader.Manifest.Summary.HasCut);
-        if (!mayLackFiles)
+        // A rescue has said what it may lack.
+        if (!spec.SkipsDamaged && reader.Manifest.Summary.HasCut)
         {
             throw Refuse($"the file '{VersionKeys.NameOf(name).GetText()}' lacks blocks. {Advice}");
         }

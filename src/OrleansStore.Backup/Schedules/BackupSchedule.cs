@@ -25,7 +25,7 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
     /// <summary>Whether one datacenter runs it, and checks and prunes the target only hourly.</summary>
     public bool IsFrequent => Every <= MaxFrequentEvery;
 
-    /// <summary>The keyspaces that scheduled backups leave out.</summary>
+    /// <summary>The keyspaces that all backups in the target leave out, also after the schedule is turned off.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
     /// <returns>The schedule, if there is one, and whether the target has the object at all.</returns>
@@ -40,9 +40,13 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
             null => (null, false),
             Off => (null, true),
             var text when Parse(text) is { } schedule =>
-                (schedule with { Excluded = excluded ?? (await folder.ReadTextAsync(ExcludedName, cancellationToken))?.Split(',') ?? [] }, true),
+                (schedule with { Excluded = excluded ?? await ReadExcludedAsync(folder, cancellationToken) }, true),
             _ => throw folder.Damage(Area.Schedule, "it is not a schedule. Set it again with 'ostore backup schedule'"),
         };
+
+    /// <summary>Returns the exclusions of a target, whether or not its schedule is on.</summary>
+    public static async Task<IReadOnlyList<string>> ReadExcludedAsync(StoreFolder folder, CancellationToken cancellationToken) =>
+        (await folder.ReadTextAsync(ExcludedName, cancellationToken))?.Split(',') ?? [];
 
     /// <summary>Returns the schedule, or null. A damaged one must not prevent an operation on request, and counts as none.</summary>
     public static async Task<BackupSchedule?> TryReadAsync(StoreFolder folder, CancellationToken cancellationToken)
@@ -64,7 +68,7 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
         {
             await folder.WriteTextAsync(ExcludedName, string.Join(',', excluded), cancellationToken);
         }
-        else if (await folder.ExistsAsync(ExcludedName, cancellationToken))
+        else if (schedule is not null && await folder.ExistsAsync(ExcludedName, cancellationToken))
         {
             await folder.DeleteAsync(ExcludedName, cancellationToken);
         }

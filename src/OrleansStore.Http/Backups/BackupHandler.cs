@@ -106,7 +106,8 @@ internal static class BackupHandler
         var body = StrictBody.Read<BackupScheduleBody>(await exchange.ReadBodyAsync(MaxBodyBytes));
         var every = StrictBody.CheckRange(body.Every, BackupSchedule.MinEvery, BackupSchedule.MaxEvery, "/every");
         var schedule = new BackupSchedule(TimeSpan.FromSeconds((long)every.TotalSeconds), Retention.Parse(body.Keep)) { Excluded = body.Exclude ?? [] };
-        await Reply.JsonAsync(exchange, BodyOf(await exchange.AdministerAsync(new SetScheduleRequest(SegmentOf(exchange), schedule)))!);
+        var request = new SetScheduleRequest(SegmentOf(exchange), schedule) { KeepsExclusions = body.Exclude is null };
+        await Reply.JsonAsync(exchange, BodyOf(await exchange.AdministerAsync(request))!);
     }
 
     public static async Task DeleteScheduleAsync(Exchange exchange)
@@ -116,6 +117,11 @@ internal static class BackupHandler
         await Reply.NoContentAsync(exchange);
     }
 
+    public static int? Number(QueryParameters query, int position, string name, int min, int max) =>
+        query.NonEmpty(position) is not { } text ? null
+        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max ? number
+        : throw ProblemException.BadRequest($"The parameter {name} must be a whole number from {min} to {max}.");
+
     private static BackupScheduleBody? BodyOf(BackupSchedule? schedule) =>
         schedule is null ? null : new(schedule.Every, schedule.Keep.ToString(), schedule.Excluded is [] ? null : schedule.Excluded);
 
@@ -124,9 +130,4 @@ internal static class BackupHandler
     private static BackupId IdOf(Exchange exchange) => BackupId.Parse(SegmentOf(exchange));
 
     private static string? TargetOf(Exchange exchange) => exchange.ReadQuery("target").NonEmpty(0);
-
-    private static int? Number(QueryParameters query, int position, string name, int min, int max) =>
-        query.NonEmpty(position) is not { } text ? null
-        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max ? number
-        : throw ProblemException.BadRequest($"The parameter {name} must be a whole number from {min} to {max}.");
 }

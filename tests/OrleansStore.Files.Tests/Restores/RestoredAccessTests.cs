@@ -1,8 +1,12 @@
 using System.Text;
+using OrleansStore.Backup.Operations;
+using OrleansStore.Backup.Requests;
+using OrleansStore.Backup.Rescues;
 using OrleansStore.Backup.Restores;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Access.Tables;
+using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Storage.Encryption;
@@ -50,6 +54,25 @@ public sealed class RestoredAccessTests : IDisposable
         Assert.Equal((0, true, false), (table.FindUser("ops")!.Roles.Length, table.FindCredential(ownOps) is not null, table.FindCredential(ops) is not null));
         Assert.Contains(done.Notes, static note => note.EndsWith("stay as they are: ops.", StringComparison.Ordinal));
         Assert.Contains(done.Notes, static note => note.Contains("ostore access mode on", StringComparison.Ordinal));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void BackupOfAClosedStore_IsRestoredOnlyIntoAClosedOne(bool isRescue)
+    {
+        var original = _scene.Start(datacenters: 1);
+        original.Write("salary", "confidential");
+        original.RouterOf(1).Access.SetStoredMode(AccessMode.On);
+        var id = Administer(original, isRescue ? new RescueRequest(null, fillFrom: null, isDryRun: false) : new CreateBackupRequest(null)).Backup!.Value;
+        var store = _scene.Start(datacenters: 1);
+
+        Assert.All([null, "default"], keyspace => Assert.Matches("access mode on", store.Refuse(new RestoreSpec(id) { Keyspace = keyspace }).Message));
+
+        Assert.Empty(store.List());
+        store.RouterOf(1).Access.SetStoredMode(AccessMode.On);
+        Assert.Equal(1, Administer(store, new RestoreRequest(new RestoreSpec(id))).Records);
+
+        static OperationStatus Administer(VirtualCluster store, StoreRequest<OperationStatus> request) => store.Await(store.Run(
+            1, async () => await store[1].Store.ExecuteAsync(request, ClusterCalls.Context with { Principal = InternalPrincipal.Store }, default)));
     }
 
     [Fact]

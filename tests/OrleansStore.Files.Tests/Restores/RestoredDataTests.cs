@@ -1,3 +1,4 @@
+using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Restores;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Files.Contents;
@@ -45,6 +46,44 @@ public sealed class RestoredDataTests : IDisposable
         Assert.Equal((2, policy with { QuotaBytes = 10 }), (orders.Buckets, orders.Policy));
         Assert.Contains("Keyspace orders: restored 2 records and files, and left out 1 that have expired since the backup.", done.Notes);
         Assert.Equal(done.TotalRecords, done.Records);
+    }
+
+    [Fact]
+    public void LeasedRecordsAndFiles_EndOneTimeToLiveAfterTheirBackup_EvenIfItReusesAnEarlierOne()
+    {
+        var timeToLive = TimeSpan.FromDays(30);
+        var lease = _original.Execute(1, new GrantLeaseRequest(timeToLive, default)).Value;
+        var puts = Enumerable.Range(0, 20).Select(i => Operation.Put(StoreKey.FromText($"voucher-{i}"), "80"u8.ToArray(), owner: lease.Owner));
+        Assert.All(puts, put => Assert.Equal(WriteStatus.Applied, _original.Commit(Transaction.Of(put)).Status));
+        var content = ClusterCalls.RandomBytes(10_000);
+        _original.Execute(1, new PutFileRequest("voucher.pdf", new(new MemoryStream(content)), FileDescription.None, FileTerms.None with { Lease = lease }));
+        _original.TakeBackup();
+        _original.World.RunFor(TimeSpan.FromSeconds(5));
+        var backup = _original.Execute(1, new GetBackupRequest(_original.TakeBackup(), null)).Manifest.Summary;
+
+        _original.Restore(new RestoreSpec(backup.Id) { Keyspace = "default", As = "copy" });
+
+        Assert.Equal(_original.List(), _original.List("copy"));
+        var (restored, end) = (_original.Get("voucher-7", "copy")!, (backup.Time + timeToLive).ToUnixTimeMilliseconds());
+        Assert.Equal((null, new WallTime(end)), (restored.Owner, restored.ExpiresAt));
+        Assert.Equal(content, _original.Read(1, "voucher.pdf", "copy"));
+    }
+
+    [Fact]
+    public void LockOfEtcd_IsLeftOut_ButAnotherKeyOfItsLeaseIsNot()
+    {
+        _original.PutKeyspace(new KeyspaceWish("etcd") { Buckets = 1 });
+        var lease = _original.Execute(1, new GrantLocalLeaseRequest(new LocalLease(TimeSpan.FromHours(1))) { Lease = LocalLease.IdOf(0x694d) }, "etcd").Value;
+        foreach (var key in (string[])["services/api", "nightly/694d"])
+        {
+            var put = OrderedStep.Put(StoreKey.FromText(key), "1"u8.ToArray(), default, lease);
+            _original.Execute(1, new OrderedRequest(new OrderedTransaction([put])), "etcd");
+        }
+
+        _original.Restore(new RestoreSpec(_original.TakeBackup()) { Keyspace = "etcd", As = "copy" });
+
+        Assert.Equal(2, _original.List("etcd").Count);
+        Assert.Equal(["services/api=1"], _original.List("copy"));
     }
 
     [Fact]

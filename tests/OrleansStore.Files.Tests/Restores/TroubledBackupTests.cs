@@ -148,7 +148,8 @@ public sealed class TroubledBackupTests : IDisposable
         Assert.Matches("is partial", List(through: 2).LastError);
         var restored = _scene.Start();
         Assert.Matches("--skip-damaged", restored.Refuse(new RestoreSpec(run.Backup!.Value) { Replaces = true }).Message);
-        Assert.Matches("'far' is left out", string.Join(' ', restored.Restore(new RestoreSpec(run.Backup.Value)).Notes));
+        Assert.Matches("--skip-damaged", restored.Refuse(new RestoreSpec(run.Backup.Value)).Message);
+        Assert.Matches("'far' is left out", string.Join(' ', restored.Restore(new RestoreSpec(run.Backup.Value) { SkipsDamaged = true }).Notes));
         Assert.Equal(ClusterCalls.RandomBytes(10_000), restored.Read(1, "near", "cache"));
         Assert.Equal(_store.List(), restored.List());
 

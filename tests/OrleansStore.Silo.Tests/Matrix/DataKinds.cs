@@ -50,7 +50,10 @@ internal static class DataKinds
             Read = ReadRecordAsync,
             Delete = async (caller, item) =>
             {
-                await caller.AppAsync("DELETE", $"leases/{item.Id}");
+                // A restore gives the record an expiry in place of its lease.
+                var isRestored = (await caller.AppAsync("GET", $"kv?prefix={item.Name}")).Json["items"]![0]! is var listed
+                    && listed["lease"] is null && listed["expires"] is not null;
+                await caller.AppAsync("DELETE", isRestored ? $"kv/{item.Name}" : $"leases/{item.Id}");
                 await Until.TrueAsync("the end of the lease has reached the bucket of its record", async () => await item.ReadAsync(caller) is null);
             },
         },

@@ -12,7 +12,7 @@ public sealed class MatrixTests
         transaction     x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
         lock            x        x       H        C      F           L    x       x     x        x      x       x     x       x       x
         lease           N        N       H        C      F           L    x       x     x        x      x       x     x       x       x
-        leased-record   x        x       H        x      F           L    x       x     x        x      x       x     x       x       x
+        leased-record   x        x       x        x      F           L    x       x     x        x      x       x     x       x       x
         inline-file     x        x       x        x      x           x    x       x     x        x      x       x     x       x       x
         block-file      x        x       x        x      x           x    x       x     x        B      x       x     x       x       x
         file-of-parts   x        x       x        x      x           x    x       x     x        B      x       x     x       x       x

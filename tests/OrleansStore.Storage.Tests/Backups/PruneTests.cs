@@ -206,6 +206,14 @@ public sealed class PruneTests
     }
 
     [Theory]
+    [InlineData("7d", "24h,7d"), InlineData("8w", "24h,7d,8w"), InlineData("1h,8w", "1h,7d,8w"), InlineData("0h,0d,8w", "0h,0d,8w"), InlineData("0h", "0h")]
+    public void Retention_KeepsTheLatestBackups_UnlessItSaysOtherwise(string text, string meaning)
+    {
+        Assert.Equal(meaning, Retention.Parse(text).ToString());
+        Assert.Equal(Retention.Parse(text), Retention.Parse(meaning));
+    }
+
+    [Theory]
     [InlineData(""), InlineData("24"), InlineData("h"), InlineData("1h,2h"), InlineData("-1d"), InlineData("1.5d"), InlineData("10000w"), InlineData("6m")]
     [InlineData("1h,"), InlineData("1\0h")]
     public void Retention_IsRefused(string text) => Assert.False(Retention.TryParse(text, out _));

@@ -34,9 +34,33 @@ internal sealed class TestBackups(MasterKeys? keys = null)
     {
         var runner = RunnerOf(datacenter);
         await using var cut = await new CutFinder(datacenter.Files.Router, datacenter.Buckets, new SplitMix64(~++_sequence), Hold).FindAsync(default);
-        return (await WriteAsync(Target, datacenter, CopyAsync), await WriteAsync(new MemoryBackupTarget(), datacenter, CopyAsync));
+        var (backup, full) = (await WriteAsync(Target, datacenter, CopyAsync), await WriteAsync(new MemoryBackupTarget(), datacenter, CopyAsync));
+        await ForgetRecordsOfEndedLeasesAsync(backup, full, cut, new CutReader(cut, datacenter.Files.Router, datacenter.Buckets));
+        return (backup, full);
 
         Task CopyAsync(BackupWriter writer) => runner.CopyAsync(cut, writer, CancellationToken.None);
+    }
+
+    // A record outlives its lease until its bucket learns of the end. Meanwhile a full backup leaves it out, and one that reuses an earlier one still has it.
+    private static async Task ForgetRecordsOfEndedLeasesAsync(TakenBackup backup, TakenBackup full, Cut cut, CutReader reader)
+    {
+        var differing = backup.Records.Where(each => each.Value.ExpiresAt is { } end && full.Records.GetValueOrDefault(each.Key)?.ExpiresAt != end);
+        foreach (var ((name, key), _) in differing.ToList())
+        {
+            var keyspace = new KeyspaceId(backup.Manifest.Keyspaces.Single(each => each.Name == name).Id);
+            if (await FindAsync(keyspace, key) is { Owner: { Kind: RecordOwnerKind.Lease } owner }
+                && await FindAsync(keyspace, new LeaseId(owner.Id).Key) is null)
+            {
+                backup.Records.Remove((name, key));
+                full.Records.Remove((name, key));
+            }
+        }
+
+        ValueTask<StoreRecord?> FindAsync(KeyspaceId keyspace, StoreKey key) =>
+            cut.HalvesOf(cut.Placement.In(keyspace)!.BucketOf(key.Namespace, key.Bytes.Span)).ToAsyncEnumerable()
+                .Select((BucketId half, CancellationToken stop) => new ValueTask<DecidedBucket>(reader.DecideAsync(half, stop)))
+                .SelectMany(bucket => reader.ListAsync(bucket, after: null, CancellationToken.None))
+                .FirstOrDefaultAsync(record => record.Key == key);
     }
 
     private BackupRunner RunnerOf(StoreDatacenter datacenter) => _runners.TryGetValue(datacenter, out var runner)

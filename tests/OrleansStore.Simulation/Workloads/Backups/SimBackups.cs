@@ -141,11 +141,24 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
         var manifest = restored.Execute(1, new GetBackupRequest(id, null)).Manifest;
         Cluster.Reached("backup met a prepared transaction", manifest.Keyspaces.SelectMany(each => each.Buckets).Any(bucket => bucket.Position.HadPrepared));
 
+        // The backup of a closed store is restored only into a closed one. The checks then read it without a credential.
+        SetMode(AccessMode.On);
         var ended = restored.Run(1, () => PerformAsync(restored[1].Store, new RestoreRequest(new RestoreSpec(id) { UsesDefaultPlacement = true })));
+        SetMode(AccessMode.Off);
         Require(ended.Error is null, VerifiedProperty.Backups, $"the backup {id} cannot be restored: {ended.Error}");
         Cluster.Reached("backup restored");
         return manifest.Summary.Keyspaces.Intersect([Debits, Credits, .. _writes.Select(static write => write.AlsoIn).OfType<string>()])
             .ToDictionary(static name => name, name => ReadAll(restored, name));
+
+        void SetMode(AccessMode mode)
+        {
+            if (manifest.Summary.EnforcesRights == true)
+            {
+                restored.Run(1, (store, _) => store.FindAccessControl()!.Options.Modes!.SetAsync(mode, CancellationToken.None));
+                restored.RunUntil(() => restored[1].Store.FindAccessControl()!.Mode == mode);
+                Cluster.Reached("backup of a closed store restored");
+            }
+        }
     }
 
     /// <summary>A backup is an instant if every write in it was sent before any write outside it was acknowledged, and each is whole.</summary>
