@@ -106,6 +106,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(InstanceBody)), JsonSerializable(typeof(HeartbeatBody)), JsonSerializable(typeof(MaintenanceBody))]
 [JsonSerializable(typeof(SiloTopologyAnswer)), JsonSerializable(typeof(SiloStopAnswer)), JsonSerializable(typeof(SplitAnswer))]
 [JsonSerializable(typeof(DisksAnswer)), JsonSerializable(typeof(FileCheckAnswer))]
+[JsonSerializable(typeof(ExportAnswer)), JsonSerializable(typeof(ExportSummaryAnswer)), JsonSerializable(typeof(ExportRecordsAnswer))]
 [JsonSerializable(typeof(BackupsAnswer)), JsonSerializable(typeof(BackupAnswer)), JsonSerializable(typeof(BackupRecordsAnswer))]
 [JsonSerializable(typeof(OperationsAnswer)), JsonSerializable(typeof(RestoreBody)), JsonSerializable(typeof(BackupStatusAnswer))]
 [JsonSerializable(typeof(KeyspaceBody)), JsonSerializable(typeof(KeyspacesAnswer)), JsonSerializable(typeof(RevisionsAnswer))]

@@ -1,6 +1,7 @@
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
 using OrleansStore.Backup.Cuts;
+using OrleansStore.Backup.Exports;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Schedules;
 using OrleansStore.Service.Replicas;
@@ -35,6 +36,7 @@ internal sealed class DatacenterBackups : IAsyncDisposable
             router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work, maxResumedObjects,
             () => router.Map.Topology, () => router.Environment.Client.FeatureFloor))
         {
+            Exports = new ExportTable(runner, environment.Time, environment.Random),
             Memory = environment.PlanMemory(datacenter.Buckets.MemoryLimitBytes),
         };
     }

@@ -71,6 +71,26 @@ internal static class BackupRoutes
             .With(new ApiParameter("id", "The id of the operation.", ApiLocation.Path)).Returns<OperationAnswer>().Fails(NotFound);
     }
 
+    public static void MapExports(RouteGroup each)
+    {
+        var id = new ApiParameter("id", "The id of the export.", ApiLocation.Path);
+        ApiParameter[] range =
+        [
+            new("prefix", "The prefix of the keys, percent-encoded."), new("start", "The first key, percent-encoded."),
+            new("end", "The key after the last one, percent-encoded."),
+        ];
+        each.Post("/v1/exports", "openExport", ExportHandler.OpenAsync, "Fixes an instant at which all keyspaces can be read through this server.")
+            .With(range).Returns<ExportAnswer>().Fails(NotUpgraded, Throttled);
+        each.Get("/v1/exports/{id}", "summarizeExport", ExportHandler.SummarizeAsync, "Shows what a range of keys had at that instant.")
+            .With([id, .. range]).Returns<ExportSummaryAnswer>().Fails(NotFound);
+        each.Get("/v1/exports/{id}/records", "readExport", ExportHandler.ReadAsync, "Reads a page of one bucket at that instant.")
+            .With([id, .. range, ApiParameter.Number("bucket", "A number below `buckets`. Without it, the request only keeps the export open.", minimum: 0)])
+            .With(ApiParameter.Flag("fronts", "Reads the records that the Consul front keeps for itself."))
+            .Returns<ExportRecordsAnswer>().Fails(NotFound);
+        each.Delete("/v1/exports/{id}", "closeExport", ExportHandler.CloseAsync, "Ends an export. It also ends after two minutes without a request.")
+            .With([id, .. range]).Returns(204, "It has ended.").Fails(NotFound);
+    }
+
     /// <summary>Declares the answer of a route that starts a long operation.</summary>
     public static IEndpointConventionBuilder StartsOperation(this IEndpointConventionBuilder endpoint) => endpoint
         .With(new ApiParameter("Location", "The path of the operation.", ApiLocation.ResponseHeader))

@@ -42,6 +42,7 @@ internal static class StoreRoutes
         SiloRoutes.Map(api with { Tag = "silos" });
         DiskRoutes.Map(api with { Tag = "disks" });
         BackupRoutes.Map(api with { Tag = "backups" });
+        BackupRoutes.MapExports(data with { Tag = "backups" });
         AccessRoutes.Map(api with { Tag = "access" });
         MapMonitoring(api with { IsGuarded = false }, metrics, openApi, stopping);
         MapConsole(api with { Tag = "console", IsGuarded = false, Entry = RouteEntry.Open });

@@ -5,6 +5,7 @@ using OrleansStore.Archive.Folders;
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Archive.Targets;
+using OrleansStore.Backup.Exports;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Service;
 using OrleansStore.Service.Availability;
@@ -49,6 +50,8 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
     public OperationTable Operations { get; } = new(
         environment.Time, environment.Random, environment.Scheduler, environment.Logger,
         new OperationMetrics(environment.Store.Datacenter, options.Targets.Keys));
+
+    public required ExportTable Exports { get; init; }
 
     public TargetGuard Guard { get; } = new(environment.Store);
 
@@ -177,7 +180,11 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
         }
     }
 
-    public ValueTask DisposeAsync() => Operations.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Exports.DisposeAsync();
+        await Operations.DisposeAsync();
+    }
 
     private StoreFolder Folder(string? target, StoreId store, TimeSpan retryTime) =>
         new(Target(target, retryTime), store, Keys) { MemoryBytes = Memory.LimitBytes };

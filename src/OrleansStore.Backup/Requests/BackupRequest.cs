@@ -9,11 +9,13 @@ namespace OrleansStore.Backup.Requests;
 /// <summary>A request about backups. Only administrators may make it, because a backup has all records and users.</summary>
 internal abstract class BackupRequest<TResult> : StoreRequest<TResult>
 {
-    /// <summary>The router of the default keyspace. It is set when <see cref="RunAsync"/> is called.</summary>
+    /// <summary>The router of the keyspace, which is the default one except in an export. It is set when <see cref="RunAsync"/> is called.</summary>
     protected KeyspaceRouter Router { get; private set; } = null!;
 
     /// <summary>For how long the request repeats a call to a target. It leaves time to answer with the target's own error.</summary>
     protected TimeSpan RetryTime { get; private set; }
+
+    protected virtual string TimeoutMessage => "The backup target did not answer within the timeout of the request.";
 
     public override void RequireAccess(AccessCheck access) => access.Admin();
 
@@ -29,7 +31,7 @@ internal abstract class BackupRequest<TResult> : StoreRequest<TResult>
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new StoreException(ErrorCode.Unavailable, "The backup target did not answer within the timeout of the request.", isTransient: true);
+            throw new StoreException(ErrorCode.Unavailable, TimeoutMessage, isTransient: true);
         }
     }
 
