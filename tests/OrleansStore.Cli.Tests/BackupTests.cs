@@ -40,6 +40,50 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task Exclusion_BelongsToTheTarget_UntilItIsEnded()
+    {
+        await using var datacenter = await StartAsync("east");
+        var ostore = new Ostore(datacenter.Address);
+        string[] schedule = ["backup", "schedule", "main", "--every", "1h", "--keep", "24h"];
+        (await ostore.RunAsync("keyspace", "create", "patients", "--buckets", "1")).Ends(ExitCode.Ok);
+        (await ostore.RunAsync([.. schedule, "--exclude", "patients"])).Ends(ExitCode.Ok);
+        Assert.Equal(["default"], await SaveAsync("create"));
+
+        Assert.Contains("without patients", (await ostore.RunAsync(schedule)).Ends(ExitCode.Ok).Output, StringComparison.Ordinal);
+        (await ostore.RunAsync("backup", "schedule", "main", "--off")).Ends(ExitCode.Ok);
+        Assert.Equal(["default"], await SaveAsync("create"));
+        Assert.Equal(["default"], await SaveAsync("rescue"));
+
+        (await ostore.RunAsync([.. schedule, "--exclude-none"])).Ends(ExitCode.Ok);
+        Assert.Equal(["default", "patients"], await SaveAsync("create"));
+
+        async Task<IEnumerable<string?>> SaveAsync(string command)
+        {
+            var id = (await ostore.RunAsync("backup", command, "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("backup").GetString()!;
+            var shown = await ostore.RunAsync("backup", "show", id, "--output", "json");
+            return shown.Json.GetProperty("keyspaces").EnumerateArray().Select(static keyspace => keyspace.GetProperty("name").GetString());
+        }
+    }
+
+    [Fact]
+    public async Task Exports_RefuseToLeaveOutFiles_UnlessOnlyRecordsAreWanted()
+    {
+        await using var datacenter = await StartAsync("east");
+        var ostore = new Ostore(datacenter.Address);
+        (await ostore.RunAsync("put", "invoices/17", "issued")).Ends(ExitCode.Ok);
+        (await ostore.RunAsync("80 euros"u8.ToArray(), CancellationToken.None, "file", "put", "-", "invoices/17.txt")).Ends(ExitCode.Ok);
+        var id = Assert.Single((await ostore.RunAsync("backup", "create")).Ends(ExitCode.Ok).Lines);
+
+        foreach (var export in (string[][])[["export"], ["backup", "export", id], ["backup", "export", id, "--from", Backups]])
+        {
+            Assert.Contains("--records-only", (await ostore.RunAsync(export)).Ends(ExitCode.Failed).Errors, StringComparison.Ordinal);
+            Assert.Empty((await ostore.RunAsync([.. export, "--prefix", "invoices/"])).Ends(ExitCode.Failed).Bytes);
+            Assert.Single((await ostore.RunAsync([.. export, "--records-only"])).Ends(ExitCode.Ok).Lines);
+            (await ostore.RunAsync([.. export, "--prefix", "orders/"])).Ends(ExitCode.Ok);
+        }
+    }
+
+    [Fact]
     public async Task DeletedPrefix_ComesBackFromAnEncryptedBackup_WithOrWithoutAStore()
     {
         await new Ostore().RunAsync("encryption", "new-key", KeyFile);
@@ -81,8 +125,9 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(["verified", "DAMAGED"], (await ostore.RunAsync("backup", "list")).Lines[^2..].Select(line => line.Split(' ')[^1]));
         Assert.Contains("full backup", (await ostore.RunAsync("backup", "show", second)).Output, StringComparison.Ordinal);
         (await ostore.RunAsync("backup", "prune")).Ends(ExitCode.Usage);
-        Assert.Contains($"Would delete {first}.", (await ostore.RunAsync("backup", "prune", "--keep", "7d,4w", "--dry-run")).Lines);
-        Assert.Contains($"Deleted {first}.", (await ostore.RunAsync("backup", "prune", "--keep", "7d,4w")).Lines);
+        Assert.DoesNotContain($"Deleted {first}.", (await ostore.RunAsync("backup", "prune", "--keep", "7d,4w")).Ends(ExitCode.Ok).Lines);
+        Assert.Contains($"Would delete {first}.", (await ostore.RunAsync("backup", "prune", "--keep", "0h", "--dry-run")).Lines);
+        Assert.Contains($"Deleted {first}.", (await ostore.RunAsync("backup", "prune", "--keep", "0h")).Lines);
         (await ostore.RunAsync("backup", "show", first)).Ends(ExitCode.NotFound);
     }
 
@@ -151,13 +196,9 @@ public sealed class BackupTests : IDisposable
         var time = backup.GetProperty("time").GetString()!.Replace("Z", "999999z", StringComparison.Ordinal);
         Assert.Contains(id, (await ostore.RunAsync("backup", "export", "--at", time)).Ends(ExitCode.Ok).Errors, StringComparison.Ordinal);
         (await ostore.RunAsync("backup", "prune", "--keep", "0h", "--trust-clock")).Ends(ExitCode.Ok);
-        var thin = (await ostore.RunAsync("backup", "schedule", "main", "--every", "5m", "--keep", "7d")).Ends(ExitCode.Ok);
-        Assert.Contains("only the last backup of each day", thin.Errors, StringComparison.Ordinal);
+        var daily = (await ostore.RunAsync("backup", "schedule", "main", "--every", "5m", "--keep", "7d")).Ends(ExitCode.Ok);
+        Assert.Contains("keep 24h,7d,", daily.Output, StringComparison.Ordinal);
     }
-
-    [Theory, InlineData(30, "24h,7d", false), InlineData(86_400, "7d", false), InlineData(86_400, "8w", true), InlineData(30, "0h", false)]
-    public void Schedule_GetsAWarning_IfItKeepsFewerBackupsThanItSeems(int seconds, string keep, bool warns) =>
-        Assert.Equal(warns, BackupText.FindWarning(new BackupScheduleBody(TimeSpan.FromSeconds(seconds), keep)) is not null);
 
     [Fact]
     public void List_ShowsAPeriodInOneRow()

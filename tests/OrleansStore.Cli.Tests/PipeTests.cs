@@ -11,7 +11,7 @@ public sealed class PipeTests
         $$"""{"items":[{"key":"a","revision":1,"size":300000,"contentType":"x","value":"{{new string('A', 400_000)}}"}],"next":"c"}""";
 
     [LinuxTheory]
-    [InlineData("export")]
+    [InlineData("export --from-survivor -k default")]
     [InlineData("scan")]
     [InlineData("status --watch --interval 50ms")]
     [InlineData("get a")]

@@ -4,6 +4,7 @@ using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Records;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Cli.Transfer;
 using OrleansStore.Client;
 using OrleansStore.Client.Http.Requests;
 using OrleansStore.Contract;
@@ -32,10 +33,13 @@ internal sealed class BackupCommand : CommandGroup
     private readonly DefaultedOption<int> _limit = CountOption.Create("--limit", "The most rows to list of each target.", 100, 1, MaxLimit);
     private readonly Option<bool> _listsAll = NewOption.Flag("--all", "List each backup instead of periods, and by default up to 10,000.");
     private readonly Option<string?> _prefix = NewOption.Text("--prefix", "PREFIX", "Export only the keys that start with this.");
+    private readonly Option<bool> _recordsOnly = OmittedFiles.CreateOption();
+    private readonly Option<bool> _allowPartial = NewOption.Flag("--allow-partial", "Export what a partial backup has of the keyspace.");
     private readonly Option<bool> _isDryRun = NewOption.Flag("--dry-run", "Only report, and change nothing.");
     private readonly Option<string?> _fillFrom = NewOption.Text("--fill-from", "ID", "Take the buckets that have no survivor from this backup.");
     private readonly Argument<string> _operation = new("operation") { Description = "The id of the operation, from `ostore backup operations`." };
     private readonly Option<string?> _exclude = NewOption.Text("--exclude", "KEYSPACES", "Leave out these keyspaces, separated by commas.");
+    private readonly Option<bool> _excludesNone = NewOption.Flag("--exclude-none", "End the exclusions of the target, which otherwise stay.");
     private readonly Option<bool> _allowPlaintext = NewOption.Flag("--allow-plaintext", "Write without a key although the target has encrypted backups.");
     private readonly Option<bool> _newTarget = NewOption.Flag("--new-target", "Accept that the earlier backups have vanished from the target.");
     private readonly Option<bool> _isFull = NewOption.Flag("--full", "Write everything again, and use no object of an earlier backup.");
@@ -47,7 +51,8 @@ internal sealed class BackupCommand : CommandGroup
     private readonly Option<string?> _keep = NewOption.Parsed<string>(
         "--keep",
         "PERIODS",
-        "The backups to keep. 24h,14d,8w keeps all of 24 hours, the last of each of 14 days, and the last of each of 8 weeks.",
+        "The backups to keep. 24h,14d,8w keeps all of 24 hours, the last of each of 14 days, and the last of each of 8 weeks. "
+            + "The hours default to 24, and beside weeks the days to 7.",
         Retention.Syntax,
         static text => Retention.TryParse(text, out var retention) ? retention.ToString() : null);
 
@@ -75,22 +80,22 @@ internal sealed class BackupCommand : CommandGroup
         Add("show", "Shows a backup and its keyspaces.", [_id, .. sources], ShowAsync, $"ostore backup show {ExampleId}");
         Add(
             "verify",
-            "Reads and checks all of a backup.\nExits with 1 if it is damaged.",
+            "Reads and checks all of a backup.\nExits with 1 if it is damaged or partial.",
             [_id, .. sources],
             VerifyAsync,
             $"ostore backup verify {ExampleId}",
             $"ostore backup verify {ExampleId} --from /var/backups/ostore --backup-key-file backup.key");
         Add(
             "export",
-            "Writes the records of one keyspace in a backup to standard output, for `ostore import`.\nFiles, users and roles are not exported.",
-            [_exported, _at, _prefix, .. sources],
+            "Writes the records of one keyspace in a backup to standard output, for `ostore import`.\nIt refuses a keyspace with files, which need a restore.",
+            [_exported, _at, _prefix, _recordsOnly, _allowPartial, .. sources],
             ExportAsync,
             $"ostore backup export {ExampleId} --prefix orders/ | ostore import - --if-absent",
             "ostore backup export --at 2027-01-05T14:31:00Z --keyspace orders");
         Add(
             "schedule",
             "Sets how often a target gets a backup, and which backups it keeps.",
-            [_scheduled, _every, _keep, _exclude, _isOff],
+            [_scheduled, _every, _keep, _exclude, _excludesNone, _isOff],
             ScheduleAsync,
             "ostore backup schedule main --every 1h --keep 24h,14d,8w",
             "ostore backup schedule main --every 30s --keep 24h,14d,8w",
@@ -166,7 +171,14 @@ internal sealed class BackupCommand : CommandGroup
     private async Task<ExitCode> VerifyAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var id = arguments.GetRequiredValue(_id);
-        var records = await SourceOf(session, arguments, arguments.GetValue(_keyFile)).VerifyAsync(id, cancellationToken);
+        var source = SourceOf(session, arguments, arguments.GetValue(_keyFile));
+        var records = await source.VerifyAsync(id, cancellationToken);
+        if ((await source.ShowAsync(id, cancellationToken)).Backup.Omissions is > 0 and var omissions)
+        {
+            throw new FailureException(
+                ErrorCode.BackupDamaged, $"The {records} records of backup {id} are intact, but it is partial: it lacks {omissions} files or keyspaces.");
+        }
+
         if (session.IsJson)
         {
             session.WriteJson(json =>
@@ -187,13 +199,14 @@ internal sealed class BackupCommand : CommandGroup
     {
         var source = SourceOf(session, arguments, arguments.GetValue(_keyFile));
         var prefix = RangeOptions.Bound(arguments.GetValue(_prefix), "--prefix", StoreLimits.MaxKeyBytes, isBase64: false);
+        var export = new BackupExport(prefix, arguments.GetValue(_recordsOnly), arguments.GetValue(_allowPartial));
         switch (arguments.GetValue(_exported), arguments.GetValue(_at))
         {
             case ({ Length: > 0 } id, null):
-                return await BackupExport.RunAsync(session, source, id, prefix, cancellationToken);
+                return await export.RunAsync(session, source, id, cancellationToken);
             case (null, { } time) when source is StoreSource store:
                 var backup = await store.FindAsync(time, session.Keyspace ?? StoreKeyspace.DefaultName, cancellationToken);
-                return await BackupExport.RunAsync(session, new StoreSource(session, backup.Target), backup.Id, prefix, cancellationToken);
+                return await export.RunAsync(session, new StoreSource(session, backup.Target), backup.Id, cancellationToken);
             default:
                 throw new UsageException("Give either the id of a backup, from `ostore backup list`, or a time with --at. --from needs an id.");
         }
@@ -202,18 +215,16 @@ internal sealed class BackupCommand : CommandGroup
     private async Task<ExitCode> ScheduleAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (target, backups) = (arguments.GetRequiredValue(_scheduled), session.Connection.Backups);
-        var schedule = (arguments.GetValue(_isOff), arguments.GetValue(_every), arguments.GetValue(_keep), ExcludedOf(arguments)) switch
+        var exclusions = !arguments.GetValue(_excludesNone) ? ExcludedOf(arguments)
+            : ExcludedOf(arguments) is null ? []
+            : throw new UsageException("Give either --exclude or --exclude-none.");
+        var schedule = (arguments.GetValue(_isOff), arguments.GetValue(_every), arguments.GetValue(_keep), exclusions) switch
         {
             (true, null, null, null) => null,
             (false, { } every, { } keep, var excluded) => new BackupScheduleBody(every, keep, excluded),
             _ => throw new UsageException("Give both --every and --keep, or only --off. `ostore backup list` shows the schedules."),
         };
         await backups.RunAsync(BackupCalls.Schedule(target, schedule), cancellationToken);
-        if (schedule is not null && BackupText.FindWarning(schedule) is { } warning)
-        {
-            session.Notify($"ostore: {warning}");
-        }
-
         var entry = (await new StoreSource(session, target).ListAsync(limit: 1, isFolded: false, cancellationToken)).Targets[0];
         return session.WriteResult(entry, ContractJson.TypeOf<BackupTargetEntry>(), BackupText.Describe(entry).Select(Rendering.TerminalText.Plain));
     }

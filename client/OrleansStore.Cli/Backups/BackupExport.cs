@@ -1,4 +1,3 @@
-using System.Text.Json;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Transfer;
 using OrleansStore.Client;
@@ -6,43 +5,46 @@ using OrleansStore.Client;
 namespace OrleansStore.Cli.Backups;
 
 /// <summary>Writes the records of one keyspace in a backup to standard output, in the format that <c>ostore import</c> reads.</summary>
-internal static class BackupExport
+/// <param name="Prefix">The prefix of the keys.</param>
+/// <param name="IsRecordsOnly">Whether files with the prefix are left out. Otherwise they make the export fail.</param>
+/// <param name="AllowsPartial">Whether the backup may lack a part of the keyspace.</param>
+internal sealed record BackupExport(byte[] Prefix, bool IsRecordsOnly, bool AllowsPartial)
 {
-    public static async Task<ExitCode> RunAsync(CliSession session, IBackupSource source, string id, byte[] prefix, CancellationToken cancellationToken)
+    public async Task<ExitCode> RunAsync(CliSession session, IBackupSource source, string id, CancellationToken cancellationToken)
     {
         var keyspace = session.Keyspace ?? StoreKeyspace.DefaultName;
-        var others = (await source.ShowAsync(id, cancellationToken)).Backup.Keyspaces.Where(name => name != keyspace).ToList();
-        var count = 0L;
-        using var lines = new MemoryStream();
-        using var json = new Utf8JsonWriter(lines);
-        for (int? cursor = 0; cursor is { } position;)
+        var backup = (await source.ShowAsync(id, cancellationToken)).Backup;
+        if (backup.Omissions > 0 && backup.PartialKeyspaces?.Contains(keyspace) != false && !AllowsPartial)
         {
-            (var records, cursor) = await source.ReadAsync(id, keyspace, prefix, position, cancellationToken);
-            foreach (var record in records)
-            {
-                var contentType = record.ContentType.Length == 0 ? StoreItem.DefaultContentType : record.ContentType;
-                var item = new StoreItem(record.Key, record.Revision, record.Value, record.Value.Length, contentType)
-                {
-                    ExpiresAt = record.Expires is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end.UnixMilliseconds) : null,
-                    Flags = record.Flags,
-                };
-                TransferRecord.Write(json, item, keyspace: null, asBase64: false);
-                json.Flush();
-                json.Reset();
-                lines.WriteByte((byte)'\n');
-            }
-
-            await session.Host.Output.WriteAsync(lines.GetBuffer().AsMemory(0, (int)lines.Length), cancellationToken);
-            lines.SetLength(0);
-            count += records.Count;
+            throw new FailureException(
+                ErrorCode.BackupDamaged,
+                $"Nothing was exported, because backup {id} is partial. `ostore backup show {id}` names what it lacks.",
+                "To export what it has, add --allow-partial.");
         }
 
-        session.Notify($"exported {count} records from the keyspace {keyspace} of backup {id}");
-        if (session.Keyspace is null && others.Count > 0)
+        var page = await source.ReadAsync(id, keyspace, Prefix, cursor: 0, cancellationToken);
+        OmittedFiles.RequireConsent(page.HasFiles == true ? [keyspace] : [], IsRecordsOnly);
+        var writer = new ExportWriter(frame: null, asBase64: false);
+        await writer.WriteAsync(ReadAsync(), session.Host.Output);
+        session.Notify($"exported {writer.Records} records from the keyspace {keyspace} of {(backup.Consistent ? "backup" : "the rescue")} {id}");
+        if (session.Keyspace is null && backup.Keyspaces.Where(name => name != keyspace).ToList() is [_, ..] others)
         {
             session.Notify($"ostore: The backup also has the keyspaces {string.Join(", ", others)}. Export each with --keyspace.");
         }
 
         return ExitCode.Ok;
+
+        async IAsyncEnumerable<TransferRecord> ReadAsync()
+        {
+            for (var next = page; next is not null;)
+            {
+                foreach (var entry in next.Records)
+                {
+                    yield return TransferRecord.Of(entry);
+                }
+
+                next = next.Next is { } cursor ? await source.ReadAsync(id, keyspace, Prefix, cursor, cancellationToken) : null;
+            }
+        }
     }
 }

@@ -1,4 +1,3 @@
-using OrleansStore.Archive.Pruning;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Contract;
 using OrleansStore.Storage.Space;
@@ -83,17 +82,6 @@ internal static class BackupText
         {
             yield return $"  error: {error}";
         }
-    }
-
-    /// <summary>Returns a warning if a schedule keeps fewer backups than its user may think, and otherwise null.</summary>
-    public static string? FindWarning(BackupScheduleBody schedule)
-    {
-        var keep = Retention.Parse(schedule.Keep);
-        var (period, days) = keep.Days > 0 ? ("day", 1) : ("week", 7);
-        return keep is { Hours: 0 } and not (0, 0, 0) && schedule.Every < TimeSpan.FromDays(days)
-            ? $"--keep {keep} keeps only the last backup of each {period}, although one is made every {Durations.Format(schedule.Every)}. "
-                + $"To restore to any recent time, also keep all backups of some hours: --keep 24h,{keep}"
-            : null;
     }
 
     private static string PeriodOf(BackupEntry backup) =>

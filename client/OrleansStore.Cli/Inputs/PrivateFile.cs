@@ -12,7 +12,6 @@ internal static class PrivateFile
     public static void Create(string path, string text)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.Read };
         if (OperatingSystem.IsWindows())
         {
             Directory.CreateDirectory(folder);
@@ -20,12 +19,24 @@ internal static class PrivateFile
         else
         {
             Directory.CreateDirectory(folder, OwnerOnly | UnixFileMode.UserExecute);
+        }
+
+        using var file = Open(path);
+        file.Write(Encoding.UTF8.GetBytes(text));
+        file.Flush(flushToDisk: true);
+    }
+
+    /// <summary>Creates a file in an existing folder, and opens it for writing.</summary>
+    /// <exception cref="IOException">The file exists, or cannot be written.</exception>
+    public static FileStream Open(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.Read };
+        if (!OperatingSystem.IsWindows())
+        {
             options.UnixCreateMode = OwnerOnly;
         }
 
-        using var file = new FileStream(path, options);
-        file.Write(Encoding.UTF8.GetBytes(text));
-        file.Flush(flushToDisk: true);
+        return new FileStream(path, options);
     }
 
     /// <summary>Creates or replaces a file in one step, so that a reader never sees a part of it.</summary>

@@ -1,12 +1,12 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Inputs;
-using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Records;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Status;
+using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Transfer;
 
@@ -26,6 +26,7 @@ internal sealed class ExportCommand : CliCommand
         "--key-base64", "Read --prefix, --start and --end as base64, and write keys in base64, as \"keyBase64\".");
 
     private readonly Option<bool> _overwrite = NewOption.Flag("--overwrite", "Replace the file if it exists.");
+    private readonly Option<bool> _recordsOnly = OmittedFiles.CreateOption();
     private readonly Option<bool> _fromSurvivor = NewOption.Flag(
         "--from-survivor",
         "Export from a surviving datacenter after the majority is permanently lost. This includes writes that may never have been committed.");
@@ -34,171 +35,125 @@ internal sealed class ExportCommand : CliCommand
         : base(
             runner,
             "export",
-            "Exports keyspaces and records as lines of JSON.\n"
+            "Exports keyspaces and records as of one instant, as lines of JSON.\n"
                 + "By default it exports all keyspaces with their policies. With --keyspace, it exports only the records of that one. "
-                + "Files are not exported. "
-                + "An export is not a snapshot: a record that changes during the export appears with its old or its new value.",
+                + "It refuses a keyspace with files, which only a backup can hold.",
             "ostore export backup.ndjson",
             "ostore export orders.ndjson --keyspace orders",
             "ostore export --prefix orders/ | gzip > orders.ndjson.gz",
-            "ostore export rest.ndjson --start orders/17%00 --overwrite",
             "ostore export rescued.ndjson --from-survivor --endpoints http://10.0.0.1:5101")
     {
         _range = new RangeOptions(this);
-        this.AddAll(_file, _isBase64, _overwrite, _fromSurvivor);
+        this.AddAll(_file, _isBase64, _overwrite, _recordsOnly, _fromSurvivor);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var path = arguments.GetRequiredValue(_file);
-        var asBase64 = arguments.GetValue(_isBase64);
-        var fromSurvivor = arguments.GetValue(_fromSurvivor);
-        var options = _range.Read(arguments, asBase64) with
-        {
-            Timeout = session.PageTimeout,
-            PageSize = ScanRequest.MaxLimit,
-            Consistency = fromSurvivor ? ReadConsistency.Uncommitted : ReadConsistency.Linearizable,
-        };
-        var hasAllKeys = options is { Prefix.IsEmpty: true, Start.IsEmpty: true, End.IsEmpty: true };
-        var run = new ExportRun(await ExportPlan.CreateAsync(session, options, cancellationToken), session.StoreIn, options, asBase64)
-        {
-            Fronts = hasAllKeys && session.Namespace is null ? new FrontRecordReader(session.Connection) : null,
-        };
-        if (path == InputFile.Standard)
-        {
-            await RunAsync(session, run, session.Host.Output, "standard output", asBase64, cancellationToken);
+        var (path, asBase64, fromSurvivor) = (arguments.GetRequiredValue(_file), arguments.GetValue(_isBase64), arguments.GetValue(_fromSurvivor));
+        var range = _range.Read(arguments, asBase64);
 
-            // Records go to standard output, messages about them to standard error.
-            session.Notify(Summary(run));
-        }
-        else if (ExportFile.TryOpenDevice(path) is { } device)
-        {
-            await using (device)
-            {
-                await RunAsync(session, run, device, path, asBase64, cancellationToken);
-            }
-
-            Report(session, run, path);
-        }
-        else
-        {
-            await ReplaceAsync(session, run, path, asBase64, arguments.GetValue(_overwrite), keepsOld: !fromSurvivor, cancellationToken);
-        }
-
-        WarnAboutGaps(session, run);
-        if (hasAllKeys && !run.IsFromSurvivor)
-        {
-            await OmittedFiles.WarnAsync(session, run.Plan, cancellationToken);
-        }
-
-        return (fromSurvivor || !run.IsFromSurvivor) && run.LostBuckets.Count == 0 && !run.Plan.LacksKeyspaces ? ExitCode.Ok : ExitCode.Unavailable;
-    }
-
-    private static void WarnAboutGaps(CliSession session, ExportRun run)
-    {
-        if (run.LeasedRecords > 0)
-        {
-            session.Notify($"ostore: {run.LeasedRecords} records belong to leases. Leases are not exported, so an import restores these records only while "
-                + "their lease still exists in the same keyspace.");
-        }
-
-        if (run.IsFromSurvivor)
-        {
-            session.Notify(
-                "These records come from the log of a surviving datacenter. The last writes before the others were lost may be missing, and writes "
-                + "that were never acknowledged may be included. To recover, start a new store and load them with `ostore import`.");
-        }
-
-        foreach (var (keyspace, buckets) in run.LostBuckets)
-        {
-            session.Notify($"ostore: {buckets} buckets of the keyspace {keyspace} were skipped, because no datacenter that has them can be reached.");
-        }
-
-        if (run.Plan.LacksKeyspaces)
-        {
-            session.Notify("ostore: No datacenter returned the list of keyspaces, so only the keyspace default was exported. Export others with --keyspace.");
-        }
-    }
-
-    private static async Task ReplaceAsync(
-        CliSession session, ExportRun run, string path, bool asBase64, bool overwrite, bool keepsOld, CancellationToken cancellationToken)
-    {
-        var target = ExportFile.Resolve(path);
-        var exists = File.Exists(target);
-        if (exists && !overwrite)
+        // This rejects a wrong keyspace name as a usage error.
+        _ = session.Store;
+        await using var device = path == InputFile.Standard ? null : ExportFile.TryOpenDevice(path);
+        var target = path == InputFile.Standard || device is not null ? null : ExportFile.Resolve(path);
+        if (File.Exists(target) && !arguments.GetValue(_overwrite))
         {
             throw new UsageException($"{path} already exists. Add --overwrite to replace it.");
         }
 
-        var partial = target + PartialSuffix;
-        await using (var file = File.Create(partial))
+        await using var snapshot = fromSurvivor ? null : await OpenSnapshotAsync(session, range, cancellationToken);
+        var survivor = snapshot is null ? new SurvivorSource(session, range) : null;
+        var source = snapshot ?? (IExportSource)survivor!;
+        var plan = await ExportPlan.CreateAsync(session, source, range, cancellationToken);
+        OmittedFiles.RequireConsent(plan.WithFiles, arguments.GetValue(_recordsOnly));
+
+        var writer = new ExportWriter(plan.HasFrame ? plan.Keyspaces : null, asBase64);
+        var records = plan.Keyspaces.ToAsyncEnumerable()
+            .SelectMany(keyspace => source.ReadAsync(keyspace, cancellationToken).Select(record => record with { Source = keyspace.Name }));
+        await using (var partial = target is null ? null : ExportFile.CreatePrivate(target + PartialSuffix))
         {
-            await RunAsync(session, run, file, partial, asBase64, cancellationToken);
-            file.Flush(flushToDisk: true);
+            var writing = writer.WriteAsync(records, partial ?? device ?? session.Host.Output);
+            await new ProgressDisplay(session.Host).ShowAsync("exporting records", total: null, () => writer.Records, writing);
+            partial?.Flush(flushToDisk: true);
         }
 
-        if (exists && keepsOld && (run.IsFromSurvivor || run.Plan.LacksKeyspaces))
+        if (target is not null)
         {
-            // The user did not ask for a possibly incomplete export, and the existing file may be a better backup.
-            Report(session, run, partial);
-            session.Notify($"ostore: {path} was not replaced. The exported records are in {partial}.");
-            return;
+            File.Move(target + PartialSuffix, target, arguments.GetValue(_overwrite));
         }
 
-        File.Move(partial, target, overwrite);
-        Report(session, run, path);
+        Report(session, plan, writer, survivor, path);
+        return survivor?.LostBuckets.Count is null or 0 && !plan.LacksKeyspaces ? ExitCode.Ok : ExitCode.Unavailable;
     }
 
-    private static async Task RunAsync(CliSession session, ExportRun run, Stream output, string name, bool asBase64, CancellationToken cancellationToken)
+    private static async Task<SnapshotSource> OpenSnapshotAsync(CliSession session, ScanOptions range, CancellationToken cancellationToken)
     {
         try
         {
-            await new ProgressDisplay(session.Host).ShowAsync("exporting records", total: null, () => run.Records, run.RunAsync(output, cancellationToken));
+            return await SnapshotSource.OpenAsync(session, range, cancellationToken);
         }
-        catch (StoreException e) when (e.Code == ErrorCode.Unavailable && !run.IsFromSurvivor)
+        catch (StoreException e) when (e.Code == ErrorCode.NotUpgraded || (e.Code == ErrorCode.NotFound && session.Keyspace is null))
+        {
+            const string Hint = "Upgrade the store, or use the ostore of its release. --from-survivor also reads it, but not as of one instant.";
+            throw new FailureException(e.Code, $"The store cannot provide a consistent export. {e.Message}", Hint);
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.Unavailable)
         {
             if (await LostMajority.FindAsync(session, cancellationToken) is not { } lost)
             {
-                ExplainHowToContinue(session, run, name, asBase64);
                 throw;
             }
 
-            session.Notify($"ostore: A majority of datacenters is lost: {lost}. Linearizable reads are not possible, "
-                + "so the records of the survivor are exported instead, as with --from-survivor.");
-            run.SwitchToSurvivor();
-            await RunAsync(session, run, output, name, asBase64, cancellationToken);
-        }
-        catch (Exception e) when (e is StoreException or OperationCanceledException)
-        {
-            ExplainHowToContinue(session, run, name, asBase64);
-            throw;
+            throw new FailureException(
+                e.Code,
+                $"Nothing was exported, because a majority of datacenters is lost: {lost}.",
+                "If they cannot return, run `ostore backup rescue`, or add --from-survivor. Both may lack the last writes, and include uncommitted ones.");
         }
     }
 
-    private static void ExplainHowToContinue(CliSession session, ExportRun run, string name, bool asBase64)
+    private static void Report(CliSession session, ExportPlan plan, ExportWriter writer, SurvivorSource? survivor, string path)
     {
-        session.Notify($"ostore: The export stopped after {run.Records} records, which are in {name}.");
-        if (run.Plan.HasFrame)
+        var summary = $"exported {writer.Records} records with {writer.ValueBytes} bytes of values" + plan.Keyspaces switch
         {
-            session.Notify($"It stopped in the keyspace {run.Keyspace.Name}. Export again, or export each keyspace on its own with --keyspace.");
+            [{ IsDefault: true }] => "",
+            [var only] => $" from the keyspace {only.Name}",
+            var all => $" from {all.Count} keyspaces",
+        };
+        if (path == InputFile.Standard)
+        {
+            // Records go to standard output, messages about them to standard error.
+            session.Notify(summary);
         }
-        else if (run.LastKey is { } last)
+        else
         {
-            var next = ExportRun.After(last);
-            var start = asBase64 ? Convert.ToBase64String(next) : KeyText.Encode(next);
-            session.Notify($"To continue, export to another file with the same options and --start {ShellText.Quote(start)}.");
+            var (lostBuckets, names) = (survivor?.LostBuckets.Values.Sum() ?? 0, plan.Keyspaces.Select(static keyspace => keyspace.Name));
+            session.WriteResult(
+                new(path, writer.Records, writer.ValueBytes, survivor is not null, lostBuckets, writer.LeasedRecords, names),
+                TransferJson.Default.ExportOutput,
+                $"{summary} to {path}");
+        }
+
+        if (survivor is not null)
+        {
+            WarnAboutGaps(session, plan, writer, survivor);
         }
     }
 
-    private static string Summary(ExportRun run) => $"exported {run.Records} records with {run.ValueBytes} bytes of values" + run.Plan.Keyspaces switch
+    private static void WarnAboutGaps(CliSession session, ExportPlan plan, ExportWriter writer, SurvivorSource survivor)
     {
-        [{ IsDefault: true }] => "",
-        [var only] => $" from the keyspace {only.Name}",
-        var all => $" from {all.Count} keyspaces",
-    };
+        session.Notify(
+            "These records come from the log of a surviving datacenter. The last writes before the others were lost may be missing, and writes "
+            + "that were never acknowledged may be included. To recover, start a new store and load them with `ostore import`. "
+            + $"It gets no files{(writer.LeasedRecords > 0 ? $", and none of the {writer.LeasedRecords} records with a lease" : "")}. "
+            + "`ostore backup rescue` saves those too.");
+        foreach (var (keyspace, buckets) in survivor.LostBuckets)
+        {
+            session.Notify($"ostore: {buckets} buckets of the keyspace {keyspace} were skipped, because no datacenter that has them can be reached.");
+        }
 
-    private static void Report(CliSession session, ExportRun run, string name) => session.WriteResult(
-        new(name, run.Records, run.ValueBytes, run.IsFromSurvivor, run.LostBuckets.Values.Sum(), run.LeasedRecords, run.Plan.Keyspaces.Select(k => k.Name)),
-        TransferJson.Default.ExportOutput,
-        $"{Summary(run)} to {name}");
+        if (plan.LacksKeyspaces)
+        {
+            session.Notify("ostore: No datacenter returned the list of keyspaces, so only the keyspace default was exported. Export others with --keyspace.");
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using OrleansStore.Cli.Inputs;
+
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>Handles the destination of an export. A device or pipe is written directly, a file is replaced as a whole, and a symbolic link is kept.</summary>
@@ -31,6 +33,13 @@ internal static class ExportFile
 
         found.Dispose();
         return null;
+    }
+
+    /// <summary>Creates a file that only its owner can read. An existing one is deleted first, because another user may have it open.</summary>
+    public static FileStream CreatePrivate(string path)
+    {
+        File.Delete(path);
+        return PrivateFile.Open(path);
     }
 
     /// <summary>Returns the file to replace, which is the final target if the path is a symbolic link.</summary>

@@ -4,13 +4,14 @@ namespace OrleansStore.Cli.Transfer;
 
 /// <summary>
 /// The first or the last line of an export of several keyspaces: <c>{"export":{"version":1,"keyspaces":[…]}}</c> and <c>{"end":{"records":N}}</c>.
-/// An export of one keyspace has neither.
+/// An export of one keyspace has neither, unless it has failed.
 /// </summary>
 /// <param name="Keyspaces">The keyspaces of the first line, or null for the last line.</param>
-/// <param name="Records">The number of records that the last line states.</param>
-internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces, long Records)
+/// <param name="Records">The number of records that the last line states; null if the export has failed.</param>
+internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces, long? Records)
 {
     private const int Version = 1;
+    private const string Failed = "failed";
 
     public static void WriteFirst(Utf8JsonWriter json, IEnumerable<KeyspaceDefinition> keyspaces)
     {
@@ -37,6 +38,14 @@ internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces,
         json.WriteEndObject();
     }
 
+    /// <summary>Writes the last line of any export that has failed. Every release refuses it.</summary>
+    public static void WriteFailure(Utf8JsonWriter json)
+    {
+        json.WriteStartObject();
+        json.WriteString("end"u8, Failed);
+        json.WriteEndObject();
+    }
+
     /// <summary>Reads a line.</summary>
     /// <returns>Null if the line is neither the first nor the last line of an export.</returns>
     /// <exception cref="ImportFileException">It is such a line, but it is damaged or comes from a later release.</exception>
@@ -51,7 +60,9 @@ internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces,
         {
             using var json = JsonDocument.Parse(line, TransferRecord.Strict);
             var member = json.RootElement.EnumerateObject().Single();
-            return member.Name == "end" ? new ExportFrame(null, JsonNumbers.Read(member.Value.GetProperty("records"))) : ReadFirst(member.Value);
+            return member.Name != "end" ? ReadFirst(member.Value)
+                : member.Value.ValueKind == JsonValueKind.String && member.Value.ValueEquals(Failed) ? new ExportFrame(null, Records: null)
+                : new ExportFrame(null, JsonNumbers.Read(member.Value.GetProperty("records")));
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
         {

@@ -15,51 +15,37 @@ internal sealed record ExportPlan(IReadOnlyList<KeyspaceDefinition> Keyspaces)
     /// <summary>Whether no datacenter returned the list of keyspaces, so that only <c>default</c> is exported.</summary>
     public bool LacksKeyspaces { get; private init; }
 
+    /// <summary>The keyspaces that have files in the range of the export.</summary>
+    public IReadOnlyList<string> WithFiles { get; private init; } = [];
+
     /// <summary>Finds the keyspaces to export: the named one, or else all. An export of a key range leaves out keyspaces without a key in that range.</summary>
-    public static async Task<ExportPlan> CreateAsync(CliSession session, ScanOptions range, CancellationToken cancellationToken)
+    public static async Task<ExportPlan> CreateAsync(CliSession session, IExportSource source, ScanOptions range, CancellationToken cancellationToken)
     {
-        if (session.Keyspace is { } named)
-        {
-            return new ExportPlan([new KeyspaceDefinition(named)]);
-        }
-
-        var agreed = range.Consistency == ReadConsistency.Uncommitted ? null : await TryListAsync(session, cancellationToken);
-        if ((agreed ?? await TryListFromStatusAsync(session, cancellationToken)) is not { } all)
-        {
-            return new ExportPlan([KeyspaceDefinition.Default]) { LacksKeyspaces = true };
-        }
-
-        if (all.Count == 1)
-        {
-            return new ExportPlan(all);
-        }
-
+        var all = session.Keyspace is { } named ? [new KeyspaceDefinition(named)]
+            : source is SurvivorSource ? await TryListFromStatusAsync(session, cancellationToken)
+            : await ListAsync(session, cancellationToken);
         var isPartial = session.Namespace is not null || !range.Prefix.IsEmpty || !range.Start.IsEmpty || !range.End.IsEmpty;
-        var probe = range with { PageSize = 1, IncludeValues = false, Consistency = agreed is null ? ReadConsistency.Uncommitted : range.Consistency };
         List<KeyspaceDefinition> kept = [];
-        foreach (var keyspace in all)
+        List<string> withFiles = [];
+        foreach (var keyspace in all ?? [KeyspaceDefinition.Default])
         {
-            var isEmpty = await IsEmptyAsync(session.StoreIn(keyspace.Name), probe, cancellationToken);
-            if (keyspace.IsDefault || !isPartial || !isEmpty)
+            var (hasRecords, hasFiles) = await source.InspectAsync(keyspace.Name, cancellationToken);
+            withFiles.AddRange(hasFiles ? [keyspace.Name] : []);
+            if (keyspace.IsDefault || session.Keyspace is not null || !isPartial || hasRecords)
             {
-                kept.Add(keyspace with { IsEmpty = isEmpty });
+                kept.Add(keyspace with { IsEmpty = !hasRecords });
             }
         }
 
-        return new ExportPlan(kept);
+        return new ExportPlan(kept) { LacksKeyspaces = all is null, WithFiles = withFiles };
     }
 
-    private static async Task<List<KeyspaceDefinition>?> TryListAsync(CliSession session, CancellationToken cancellationToken)
+    private static async Task<List<KeyspaceDefinition>> ListAsync(CliSession session, CancellationToken cancellationToken)
     {
         try
         {
             var listed = await session.Connection.ListKeyspacesAsync(cancellationToken: cancellationToken);
             return [.. listed.Where(static keyspace => !keyspace.IsDeleting).Select(KeyspaceDefinition.Of)];
-        }
-        catch (StoreException e) when (e.Code is ErrorCode.Unavailable or ErrorCode.NotFound)
-        {
-            // The list needs a majority of datacenters, and release 0.1 does not have the route.
-            return null;
         }
         catch (StoreException e) when (e.Code == ErrorCode.Forbidden)
         {
@@ -75,20 +61,5 @@ internal sealed record ExportPlan(IReadOnlyList<KeyspaceDefinition> Keyspaces)
         return answers.Select(static answer => answer.Status).OfType<StatusAnswer>().MaxBy(static status => status.Epoch) is { } latest
             ? [KeyspaceDefinition.Default, .. (latest.Keyspaces ?? []).Where(static view => view.State != "deleting").Select(KeyspaceDefinition.Of)]
             : null;
-    }
-
-    private static async Task<bool> IsEmptyAsync(IStore store, ScanOptions probe, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var lostBuckets = 0;
-            return !await store.ScanAsync(probe with { OnLostBuckets = count => lostBuckets = count }, cancellationToken).AnyAsync(cancellationToken)
-                && lostBuckets == 0;
-        }
-        catch (StoreException e) when (e.Code == ErrorCode.Unavailable)
-        {
-            // The keyspace stays in the plan, so the export itself reports that it cannot be read.
-            return false;
-        }
     }
 }

@@ -10,7 +10,8 @@ namespace OrleansStore.Cli.Transfer;
 /// <remarks>It keeps every key in memory to find duplicates. Both products keep all their keys in memory too.</remarks>
 /// <param name="format"><see cref="ImportFormat.Consul"/> or <see cref="ImportFormat.Etcd"/>.</param>
 /// <param name="selected">The only Consul namespace that is imported; null for all.</param>
-internal sealed class ForeignExport(ImportFormat format, string? selected)
+/// <param name="leasesEnd">The expiry of records that had a lease or a session; null to refuse them.</param>
+internal sealed class ForeignExport(ImportFormat format, string? selected, WallTime? leasesEnd)
 {
     private const string AllowPartial = "To import the file as it is, add --allow-partial.";
 
@@ -35,7 +36,7 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
 
     /// <summary>Reads a record, and says whether its value could be plain text that happens to be valid base64.</summary>
     /// <exception cref="FormatException">The part is not a valid record. The message is a clause that gives the reason.</exception>
-    /// <exception cref="ImportFileException">An earlier record has the same key.</exception>
+    /// <exception cref="ImportFileException">An earlier record has the same key, or the record has a lease without an end.</exception>
     public TransferRecord Parse(ReadOnlyMemory<byte> part, out bool mayBePlainText)
     {
         TextInput.RequireUtf8(part.Span);
@@ -137,11 +138,16 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
                     + $"Import each namespace on its own, for example with --from {space} and a --namespace or --keyspace of its own.");
         }
 
-        if (members.TryGetValue("flags", out var given) && JsonNumbers.TryRead(given, out var flags) && flags is > 0 and <= uint.MaxValue)
+        if (members.TryGetValue("flags", out var given) && JsonNumbers.TryRead(given, out var flags) && flags > 0)
         {
             members.Remove("flags");
-            record = record with { Flags = (uint)flags };
+            record = record with { Flags = flags };
             WithFlags++;
+        }
+
+        foreach (var owner in (string[])["lease", "session"])
+        {
+            record = members.Remove(owner, out var id) && !IsNothing(id) ? EndWithLease(record, id) : record;
         }
 
         foreach (var (name, value) in members)
@@ -155,6 +161,14 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
 
         return record;
     }
+
+    // The file has neither the lease nor its time to live.
+    private TransferRecord EndWithLease(TransferRecord record, JsonElement id) =>
+        JsonNumbers.TryRead(id, out var number) && LocalLease.IsLockKey(record.Key, (long)number) ? record with { IsLock = true }
+        : leasesEnd is not null ? record with { ExpiresAt = leasesEnd }
+        : throw new ImportFileException(
+            $"The key {KeyText.Show(record.Key)} has a lease or a session, and the file does not say when that ends. "
+            + "Give such keys a time to live with --lease-ttl, or copy them with `ostore mirror`.");
 
     /// <summary>Returns the Consul namespace of a record, as <c>PARTITION/NAMESPACE</c> outside of the default partition.</summary>
     private static string NamespaceOf(Dictionary<string, JsonElement> members)

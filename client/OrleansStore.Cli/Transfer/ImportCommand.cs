@@ -32,6 +32,8 @@ internal sealed class ImportCommand : CliCommand
         "--from", "NAME", "Import only this keyspace of an export, or this namespace of a Consul export. Use --keyspace to choose the destination.");
 
     private readonly Option<bool> _allowPartial = NewOption.Flag("--allow-partial", "Accept a file that contains only part of an export.");
+    private readonly Option<TimeSpan?> _leaseTtl = DurationOption.CreateOptional(
+        "--lease-ttl", "The time to live of keys that had a lease in etcd or a session in Consul.", TimeSpan.FromSeconds(1), StoreLimits.MaxTimeToLive);
     private readonly Option<bool> _defaultPlacement = NewOption.Flag(
         "--default-placement", "Ignore the datacenters that the file names for its keyspaces, and let the store choose.");
 
@@ -50,11 +52,11 @@ internal sealed class ImportCommand : CliCommand
             "ostore import - --if-absent < backup.ndjson",
             "ostore import consul.json --format consul",
             "ostore import --from-adonet 'Host=127.0.0.1;Database=orleans;Username=postgres' --provider Default") =>
-        this.AddAll([_file, _skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _defaultPlacement, _noAdvance, .. _adoNet.All]);
+        this.AddAll([_file, _skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _leaseTtl, _defaultPlacement, _noAdvance, .. _adoNet.All]);
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var options = ReadOptions(arguments);
+        var options = ReadOptions(arguments, session.Host.Time.GetUtcNow());
         if (_adoNet.Read(arguments, sharedOption: _callers) is { } source)
         {
             return await new AdoNetImport(session, source, options.Callers).RunAsync(cancellationToken);
@@ -109,7 +111,7 @@ internal sealed class ImportCommand : CliCommand
         return problem is null ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    private ImportOptions ReadOptions(ParseResult arguments) => new()
+    private ImportOptions ReadOptions(ParseResult arguments, DateTimeOffset now) => new()
     {
         Format = _format.Read(arguments),
         Callers = _callers.Read(arguments),
@@ -117,6 +119,7 @@ internal sealed class ImportCommand : CliCommand
         OnlyIfAbsent = arguments.GetValue(_ifAbsent),
         From = arguments.GetValue(_from),
         AllowsPartial = arguments.GetValue(_allowPartial),
+        LeasesEnd = arguments.GetValue(_leaseTtl) is { } timeToLive ? new WallTime((now + timeToLive).ToUnixTimeMilliseconds()) : null,
         UsesDefaultPlacement = arguments.GetValue(_defaultPlacement),
         AdvancesRevisions = !arguments.GetValue(_noAdvance),
     };

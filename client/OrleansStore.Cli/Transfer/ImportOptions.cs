@@ -20,6 +20,9 @@ internal sealed record ImportOptions
     /// <summary>Whether a file that is only a part of an export is accepted.</summary>
     public bool AllowsPartial { get; init; }
 
+    /// <summary>The expiry of the records that had a lease or a session in etcd or Consul; null to refuse them.</summary>
+    public WallTime? LeasesEnd { get; init; }
+
     /// <summary>Whether keyspaces are created without the settings that name datacenters.</summary>
     public bool UsesDefaultPlacement { get; init; }
 

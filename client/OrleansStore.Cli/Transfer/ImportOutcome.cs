@@ -17,6 +17,6 @@ internal enum ImportOutcome
     /// <summary>The record expired after the export.</summary>
     Expired = 4,
 
-    /// <summary>The lease of the record does not exist in the target keyspace.</summary>
+    /// <summary>The lease of the record does not exist in the target keyspace, and the file gives it no other end.</summary>
     LeaseEnded = 5,
 }

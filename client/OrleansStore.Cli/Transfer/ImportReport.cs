@@ -73,14 +73,6 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
 
     private IEnumerable<string> FindMessages()
     {
-        if (input.FirstPlainTextKey is { } key)
-        {
-            yield return $"Values were read as base64, but some of them, such as the value of {KeyText.Show(key)}, do not decode to text. "
-                + (input.Format == ImportFormat.Consul
-                    ? "If the file has plain text, import it again with: jq -c '.[]' FILE | ostore import - --format ndjson-text"
-                    : "If the file has plain text, import it again with --format ndjson-text.");
-        }
-
         if (tally is { Records: 0, Failure: null })
         {
             yield return "The file holds no records.";
@@ -98,7 +90,7 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
 
         if (tally[ImportOutcome.LeaseEnded] is > 0 and var leased)
         {
-            yield return $"Left out {leased} records whose lease has ended or belongs to another keyspace or store. Their owners must write them again.";
+            yield return $"Left out {leased} locks and other records that cannot exist without their lease. Their owners must write them again.";
         }
 
         if (input.Foreign.WithFlags > 0)
@@ -108,15 +100,7 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
 
         if (input.Foreign.LeftOut is { Count: > 0 } members)
         {
-            var hadLease = members.Keys.Any(static name => name.ToLowerInvariant() is "lease" or "session");
-            yield return $"Left out fields that this store does not have: {string.Join(", ", members.Select(left => $"{left.Key} of {left.Value} records"))}."
-                + (hadLease ? " Records that had a lease or a session are now permanent." : "");
-        }
-
-        if (targets.CouldNotAdvance)
-        {
-            yield return "Revisions and fencing tokens were not advanced, so they may be lower than those of the exported store. "
-                + "Advancing them needs feature level 3: upgrade all datacenters, run `ostore upgrade finalize`, and import again with --if-absent.";
+            yield return $"Left out fields that this store does not have: {string.Join(", ", members.Select(left => $"{left.Key} of {left.Value} records"))}.";
         }
     }
 }

@@ -152,7 +152,11 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
         while (await _queues.TakeAsync(worker, maxLines) is [var first, ..] batch)
         {
             var started = time.GetTimestamp();
-            await WriteAsync(first.Target, Prepare(batch), cancellationToken);
+            for (var rest = batch; rest.Count > 0;)
+            {
+                rest = await WriteAsync(first.Target, Prepare(rest), cancellationToken);
+            }
+
             _queues.Release(batch);
             var took = time.GetElapsedTime(started);
             maxLines = took > LongestBatch ? Math.Max(1, batch.Count / 2)
@@ -165,7 +169,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
     private List<(ImportLine Line, Operation Put)> Prepare(List<ImportLine> batch)
     {
         List<(ImportLine, Operation)> puts = new(batch.Count);
-        foreach (var line in batch)
+        foreach (var line in batch.Select(static each => each with { Record = each.Target.Adapt(each.Record) }))
         {
             try
             {
@@ -194,8 +198,10 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
     private bool IsAbandoned(ImportLine line) => Volatile.Read(ref _failure) is { } failure && !(failure.IsRecordAtFault && line.Number < failure.Line);
 
     /// <summary>Writes puts in their order. Those that a batch cannot carry are sent alone.</summary>
-    private async Task WriteAsync(ImportTarget target, List<(ImportLine Line, Operation Put)> puts, CancellationToken cancellationToken)
+    /// <returns>The lines whose lease has turned out to be missing. They must be prepared again.</returns>
+    private async Task<List<ImportLine>> WriteAsync(ImportTarget target, List<(ImportLine Line, Operation Put)> puts, CancellationToken cancellationToken)
     {
+        List<ImportLine> unleased = [];
         for (var start = 0; start < puts.Count;)
         {
             var (line, put) = puts[start];
@@ -208,21 +214,21 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
             else
             {
                 await (nextAlone == start
-                    ? WriteAloneAsync(line, put, cancellationToken)
-                    : WriteBatchAsync(target, puts.GetRange(start, end - start), cancellationToken));
+                    ? WriteAloneAsync(line, put, unleased, cancellationToken)
+                    : WriteBatchAsync(target, puts.GetRange(start, end - start), unleased, cancellationToken));
             }
 
             start = end;
         }
+
+        return unleased;
     }
 
-    private async Task WriteAloneAsync(ImportLine line, Operation put, CancellationToken cancellationToken)
+    private async Task WriteAloneAsync(ImportLine line, Operation put, List<ImportLine> unleased, CancellationToken cancellationToken)
     {
         try
         {
-            var outcome = await line.Target.WriteAloneAsync(line.Record, put, cancellationToken);
-            Interlocked.Add(ref _valueBytes, outcome == ImportOutcome.Written ? line.Record.Value.Length : 0);
-            Count(outcome);
+            Count(line, await line.Target.WriteAloneAsync(line.Record, put, cancellationToken), unleased);
         }
         catch (Exception e) when (e is StoreException or ArgumentException or OperationCanceledException)
         {
@@ -230,14 +236,15 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
         }
     }
 
-    private async Task WriteBatchAsync(ImportTarget target, List<(ImportLine Line, Operation Put)> puts, CancellationToken cancellationToken)
+    private async Task WriteBatchAsync(
+        ImportTarget target, List<(ImportLine Line, Operation Put)> puts, List<ImportLine> unleased, CancellationToken cancellationToken)
     {
         try
         {
             var results = await target.WriteAsync(puts.Select(static each => each.Put), cancellationToken);
             for (var i = 0; i < results.Length; i++)
             {
-                Count(puts[i].Line, results[i]);
+                Count(puts[i].Line, results[i], unleased);
             }
         }
         catch (Exception e) when (e is ArgumentException or OperationCanceledException)
@@ -246,18 +253,28 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
         }
     }
 
-    private void Count(ImportLine line, PutResult result)
+    private void Count(ImportLine line, PutResult result, List<ImportLine> unleased)
     {
         try
         {
-            var outcome = line.Target.OutcomeOf(line.Record, result);
-            Interlocked.Add(ref _valueBytes, outcome == ImportOutcome.Written ? line.Record.Value.Length : 0);
-            Count(outcome);
+            Count(line, line.Target.OutcomeOf(line.Record, result), unleased);
         }
         catch (StoreException e)
         {
             Fail(line, e);
         }
+    }
+
+    private void Count(ImportLine line, ImportOutcome outcome, List<ImportLine> unleased)
+    {
+        if (outcome == ImportOutcome.LeaseEnded)
+        {
+            unleased.Add(line);
+            return;
+        }
+
+        Interlocked.Add(ref _valueBytes, outcome == ImportOutcome.Written ? line.Record.Value.Length : 0);
+        Count(outcome);
     }
 
     private void Count(ImportOutcome outcome) => Interlocked.Increment(ref _outcomes[(int)outcome]);

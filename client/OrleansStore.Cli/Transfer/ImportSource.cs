@@ -1,12 +1,15 @@
 using System.Text;
 using System.Text.Json;
 using OrleansStore.Cli.Inputs;
+using OrleansStore.Cli.Keys;
 
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>The file of an import: splits it into records, and checks that it is complete.</summary>
 internal sealed class ImportSource
 {
+    private const string ImportTheRest = "To import the records before that point, add --allow-partial.";
+
     private static readonly string[] EtcdMembers = ["header", "kvs", "count", "more"];
 
     private readonly Stream _text;
@@ -21,7 +24,7 @@ internal sealed class ImportSource
     {
         (_text, _options, Encoding) = (text.Stream, options, text.Encoding);
         Format = options.Format == ImportFormat.Auto ? FormatOf(text.Beginning.Span) ?? ImportFormat.Ndjson : options.Format;
-        Foreign = new ForeignExport(Format, options.From);
+        Foreign = new ForeignExport(Format, options.From, options.LeasesEnd);
     }
 
     /// <summary>The format of the file. Never <see cref="ImportFormat.Auto"/>.</summary>
@@ -36,21 +39,18 @@ internal sealed class ImportSource
     /// <summary>The reader for records of Consul and etcd.</summary>
     public ForeignExport Foreign { get; }
 
-    /// <summary>The key of the first record whose value looks like plain text but decodes from base64 to invalid UTF-8, or null if there is none.</summary>
-    public StoreKey? FirstPlainTextKey { get; private set; }
-
     /// <summary>Whether the file is the export of a single empty keyspace. Valid after the end of the file.</summary>
     public bool IsEmptyExport => Format == ImportFormat.Ndjson && _records == 0 && !_hasFrame;
 
     private bool IsLines => Format is ImportFormat.Ndjson or ImportFormat.NdjsonText;
 
-    /// <summary>Opens a file, which is left open. An export of Consul or etcd is checked as a whole first, unless it comes through a pipe.</summary>
+    /// <summary>Opens a file, which is left open. It is checked as a whole first, unless it comes through a pipe.</summary>
     /// <exception cref="ImportFileException">The file is compressed, partial or ambiguous.</exception>
     public static async Task<ImportSource> OpenAsync(Stream input, ImportOptions options, CancellationToken cancellationToken)
     {
         long? start = input.CanSeek ? input.Position : null;
         var source = await OpenTextAsync(input, options, cancellationToken);
-        if (source.IsLines || start is not { } position)
+        if (start is not { } position)
         {
             return source;
         }
@@ -94,6 +94,11 @@ internal sealed class ImportSource
             return frame;
         }
 
+        if (frame.Records is null && !_options.AllowsPartial)
+        {
+            throw new ImportFileException($"The export has failed after {_records} records. Export again, or add --allow-partial.");
+        }
+
         var found = _records - (_frameStart ?? 0);
         _frameStart = null;
         return found == frame.Records || _options.AllowsPartial
@@ -117,8 +122,11 @@ internal sealed class ImportSource
             : Foreign.Parse(part, out mayBePlainText);
 
         // With --format the caller has said how values are encoded.
-        FirstPlainTextKey ??= mayBePlainText && _options.Format == ImportFormat.Auto ? record.Key : null;
-        return record;
+        return mayBePlainText && _options.Format == ImportFormat.Auto
+            ? throw new ImportFileException($"The value of {KeyText.Show(record.Key)} can be plain text or base64. " + (IsLines
+                ? "Add --format ndjson-text if the values are text, or --format ndjson if they are base64."
+                : "Add --format consul if the values are base64. Import text with: jq -c '.[]' FILE | ostore import - --format ndjson-text"))
+            : record;
     }
 
     /// <summary>Checks that the file is a whole export. Called after its end.</summary>
@@ -151,21 +159,58 @@ internal sealed class ImportSource
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
+        var (number, last) = (0L, ReadOnlyMemory<byte>.Empty);
         try
         {
             await foreach (var part in ReadAsync(cancellationToken))
             {
-                if (Classify(part) is null && _records > _options.Skip)
+                number++;
+                if (!IsBlank(part.Span))
                 {
-                    Parse(part);
+                    last = Classify(part) is null && number > _options.Skip && !IsValid(part) ? part.ToArray() : default;
                 }
             }
+        }
+        catch (FormatException e)
+        {
+            if (!_options.AllowsPartial)
+            {
+                throw new ImportFileException($"The file cannot be read at record {_records + 1}, because {e.Message}. {ImportTheRest}", e);
+            }
+        }
 
-            RequireComplete();
+        RequireComplete();
+        if (!_options.AllowsPartial && EndsEarly(last.Span))
+        {
+            throw new ImportFileException($"The file is truncated: it ends within line {number}. {ImportTheRest}");
+        }
+    }
+
+    // The import stops at an invalid record, and reports it with its number.
+    private bool IsValid(ReadOnlyMemory<byte> part)
+    {
+        try
+        {
+            Parse(part);
+            return true;
         }
         catch (FormatException)
         {
-            // The import stops at the same place, and reports the error with the number of the record.
+            return false;
+        }
+    }
+
+    /// <summary>Returns whether a line is the beginning of a JSON object that lacks its end.</summary>
+    private static bool EndsEarly(ReadOnlySpan<byte> line)
+    {
+        try
+        {
+            var json = new Utf8JsonReader(line, isFinalBlock: false, default);
+            return line.Length <= TransferRecord.MaxLineBytes && json.Read() && !json.TrySkip();
+        }
+        catch (JsonException)
+        {
+            return false;
         }
     }
 

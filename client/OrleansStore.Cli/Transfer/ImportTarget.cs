@@ -23,11 +23,15 @@ internal sealed class ImportTarget(
     public int WorkerOf(StoreKey key, int workers) =>
         (int)Math.BigMul(KeyPlacement.Hash(NamespaceId.Default, space is null ? key.Bytes.Span : space.Join(key.Bytes.Span)), (ulong)workers, out _);
 
+    /// <summary>Returns the record to write. If its lease is known to be missing, it has an expiry instead.</summary>
+    public TransferRecord Adapt(TransferRecord record) =>
+        record.Lease is { } lease && _endedLeases.ContainsKey(lease) ? record.WithoutLease() ?? record : record;
+
     /// <summary>Returns why a record must not be written; null if it must.</summary>
     public ImportOutcome? FindObstacle(TransferRecord record) =>
         // Writing an expired record would delete a newer record under the same key.
         record.ExpiresAt?.UnixMilliseconds <= time.GetUtcNow().ToUnixTimeMilliseconds() ? ImportOutcome.Expired
-        : record.Lease is { } lease && _endedLeases.ContainsKey(lease) ? ImportOutcome.LeaseEnded
+        : record.IsLock || (record.Lease is { } lease && _endedLeases.ContainsKey(lease)) ? ImportOutcome.LeaseEnded
         : null;
 
     /// <summary>Returns the put of a record, with its expiry, lease and flags.</summary>
@@ -73,8 +77,9 @@ internal sealed class ImportTarget(
             outcome.ThrowIfNotApplied();
             return ImportOutcome.Written;
         }
-        catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && record.Lease is not null)
+        catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && record.Lease is { } lease)
         {
+            _endedLeases[lease] = true;
             return ImportOutcome.LeaseEnded;
         }
     }

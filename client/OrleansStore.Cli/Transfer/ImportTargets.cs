@@ -25,9 +25,6 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
     /// <summary>The lowest revision that a keyspace was advanced to; null if none was advanced.</summary>
     public Revision? AdvancedTo => _advanced.Count > 0 ? _advanced.Values.Min() : null;
 
-    /// <summary>Whether the revisions were to be advanced, but the store is not upgraded far enough.</summary>
-    public bool CouldNotAdvance { get; private set; }
-
     /// <summary>Prepares the keyspaces that the first line of an export describes.</summary>
     /// <exception cref="ImportFileException">The options do not fit the file, or the file does not fit the store.</exception>
     public async Task DeclareAsync(IReadOnlyList<KeyspaceDefinition> keyspaces, CancellationToken cancellationToken)
@@ -115,7 +112,7 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
 
     private async ValueTask<Revision?> AdvanceAsync(string name, CancellationToken cancellationToken)
     {
-        if (!options.AdvancesRevisions || CouldNotAdvance)
+        if (!options.AdvancesRevisions)
         {
             return null;
         }
@@ -127,11 +124,12 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
                 var call = new CallOptions { Timeout = session.PageTimeout };
                 revision = await session.Connection.InKeyspace(name).AdvanceRevisionsAsync(call, cancellationToken);
             }
-            catch (StoreException e) when (e.Code is ErrorCode.NotUpgraded or ErrorCode.NotFound)
+            catch (StoreException e) when (e.Code == ErrorCode.NotUpgraded)
             {
-                // Releases before 0.3 do not have the route. The import goes on, and reports this at its end.
-                CouldNotAdvance = true;
-                return null;
+                throw new ImportFileException(
+                    "The store cannot advance its revisions yet, so revisions and fencing tokens could fall. "
+                    + "Run `ostore upgrade finalize`, or add --no-advance-revisions.",
+                    e);
             }
 
             _advanced.Add(name, revision);

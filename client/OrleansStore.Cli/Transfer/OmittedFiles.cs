@@ -1,32 +1,26 @@
+using System.CommandLine;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
-using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Tells the user that an export lacks the files of its keyspaces.</summary>
+/// <summary>An export has no files, so it leaves them out only at the user's request.</summary>
 internal static class OmittedFiles
 {
-    public static async Task WarnAsync(CliSession session, ExportPlan plan, CancellationToken cancellationToken)
+    public static Option<bool> CreateOption() => NewOption.Flag("--records-only", "Export the records although there are files, which are left out.");
+
+    /// <param name="keyspaces">The keyspaces that have files in the range of the export.</param>
+    /// <param name="isRecordsOnly">The value of the option.</param>
+    /// <exception cref="FailureException">There are files, and the user has not asked for records only.</exception>
+    public static void RequireConsent(IReadOnlyList<string> keyspaces, bool isRecordsOnly)
     {
-        var probe = new FileListOptions { PageSize = 1, Consistency = ReadConsistency.Eventual };
-        foreach (var keyspace in plan.Keyspaces)
+        if (keyspaces.Count > 0 && !isRecordsOnly)
         {
-            try
-            {
-                if (await session.StoreIn(keyspace.Name).Files.ListAsync(string.Empty, probe, cancellationToken).AnyAsync(cancellationToken))
-                {
-                    session.Notify($"ostore: The keyspace {keyspace.Name} has files, which an export leaves out. Copy them with `ostore file get -r`.");
-                }
-            }
-            catch (StoreException e) when (e.Code is ErrorCode.NotUpgraded or ErrorCode.NotFound)
-            {
-                // The release or the feature level of this store has no files.
-                return;
-            }
-            catch (StoreException e)
-            {
-                session.Notify($"ostore: An export leaves out files, and it is unknown whether the keyspace {keyspace.Name} has any: {e.Message}");
-            }
+            throw new FailureException(new Failure(
+                ExitCode.Failed,
+                "has-files",
+                $"Nothing was exported, because an export cannot hold the files of {string.Join(", ", keyspaces)}.",
+                "A backup and a restore copy records and files together. To export without the files, add --records-only."));
         }
     }
 }

@@ -4,14 +4,14 @@ using System.Text.Json;
 using System.Text.Unicode;
 using OrleansStore.Cli.Inputs;
 using OrleansStore.Cli.Keys;
-using OrleansStore.Cli.Options;
 using OrleansStore.Client;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>
-/// A record as one line of JSON: <c>{"keyspace"?,"front"?,"key" or "keyBase64","revision"?,"contentType","expires"?,"lease"?,"flags"?,"value" or "text"}</c>.
-/// The value is in base64.
+/// A record as one line of JSON: <c>{"keyspace"?,"front"?,"key" or "keyBase64","revision"?,"contentType","expires"?,"lease"?,"leaseEnds"?,"flags"?,
+/// "value" or "text"}</c>. The value is in base64.
 /// </summary>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value.</param>
@@ -29,6 +29,9 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
     /// <summary>Whether another product exported the record. Its <see cref="Source"/> then names no keyspace.</summary>
     public bool IsForeign { get; init; }
 
+    /// <summary>Whether it is the key of a lock in etcd, which no client holds in this store.</summary>
+    public bool IsLock { get; init; }
+
     /// <summary>The revision in the store that exported the record; null if <c>ostore export</c> did not write the line.</summary>
     public Revision? Revision { get; init; }
 
@@ -37,54 +40,71 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
 
     public LeaseId? Lease { get; init; }
 
+    /// <summary>When the record expires in a store that lacks its lease. <see cref="WallTime.Max"/> stands for never, and null for at once.</summary>
+    public WallTime? LeaseEnds { get; init; }
+
     /// <summary>The flags. Only a record of a Consul client has more than 32 bits.</summary>
     public ulong Flags { get; init; }
 
-    /// <summary>Writes a record without ending the line. The keyspace is null if the line is not to name one.</summary>
-    public static void Write(Utf8JsonWriter json, StoreItem item, string? keyspace, bool asBase64)
+    public static TransferRecord Of(StoreItem item) => new(item.Key, item.Value, item.ContentType)
+    {
+        Revision = item.Revision,
+        ExpiresAt = item.ExpiresAt is { } end ? new WallTime(end.ToUnixTimeMilliseconds()) : null,
+        Lease = item.Lease,
+        Flags = item.WideFlags,
+    };
+
+    public static TransferRecord Of(BackupRecordEntry entry) => new(entry.Key, entry.Value, entry.ContentType.Length == 0 ? null : entry.ContentType)
+    {
+        Revision = entry.Revision,
+        ExpiresAt = entry.Expires,
+        Lease = LeaseId.TryParse(entry.Lease, out var lease) ? lease : null,
+        LeaseEnds = entry.LeaseEnds,
+        Flags = ((ulong)(entry.UpperFlags ?? 0) << 32) | entry.Flags,
+    };
+
+    /// <summary>Returns the record for a store that lacks its lease. It ends when the lease would have; null if that time is unknown.</summary>
+    public TransferRecord? WithoutLease() => LeaseEnds is not { } end ? null
+        : this with { Lease = null, LeaseEnds = null, ExpiresAt = end == WallTime.Max || ExpiresAt < end ? ExpiresAt : end };
+
+    /// <summary>Writes the record without ending the line.</summary>
+    public void Write(Utf8JsonWriter json, bool namesKeyspace, bool asBase64)
     {
         json.WriteStartObject();
-        if (keyspace is not null)
+        if (namesKeyspace && Source != StoreKeyspace.DefaultName)
         {
-            json.WriteString("keyspace"u8, keyspace);
+            json.WriteString("keyspace"u8, Source);
         }
 
-        if (item.Key.Namespace == NamespaceId.Fronts)
+        if (Key.Namespace == NamespaceId.Fronts)
         {
             json.WriteBoolean("front"u8, true);
         }
 
         if (asBase64)
         {
-            json.WriteBase64String("keyBase64"u8, item.Key.Bytes.Span);
+            json.WriteBase64String("keyBase64"u8, Key.Bytes.Span);
         }
         else
         {
-            json.WriteString("key"u8, KeyText.Encode(item.Key));
+            json.WriteString("key"u8, KeyText.Encode(Key));
         }
 
-        if (item.Revision.Value != 0)
+        if (Revision is { Value: not 0 and var revision })
         {
-            json.WriteNumber("revision"u8, item.Revision.Value);
+            json.WriteNumber("revision"u8, revision);
         }
 
-        json.WriteString("contentType"u8, item.ContentType);
-        if (item.ExpiresAt is { } end)
+        json.WriteString("contentType"u8, ContentType ?? StoreItem.DefaultContentType);
+        WriteIfAny(json, "expires"u8, ExpiresAt);
+        WriteIfAny(json, "lease"u8, Lease);
+        WriteIfAny(json, "leaseEnds"u8, LeaseEnds);
+        if (Flags != 0)
         {
-            json.WriteString("expires"u8, TimeOption.Show(end));
+            json.WriteNumber("flags"u8, Flags);
         }
 
-        if (item.Lease is { } lease)
-        {
-            json.WriteString("lease"u8, lease.ToString());
-        }
-
-        if (item.WideFlags != 0)
-        {
-            json.WriteNumber("flags"u8, item.WideFlags);
-        }
-
-        json.WriteBase64String("value"u8, item.Value.Span);
+        json.WriteBase64String("value"u8, Value.Span);
         json.WriteEndObject();
     }
 
@@ -123,7 +143,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         {
             // Reject unknown members, because ignoring them would lose data.
             if (member.Name is not ("keyspace" or "front" or "key" or "keyBase64" or "revision" or "contentType" or "expires" or "lease" or "flags"
-                or "value" or "text"))
+                or "leaseEnds" or "value" or "text"))
             {
                 throw new FormatException($"'{member.Name}' is not a field of a record");
             }
@@ -139,13 +159,15 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         key = isOfFront ? new StoreKey(NamespaceId.Fronts, key.Bytes) : key;
         var value = ReadValue(json, valuesAreText);
         var revision = Number(json, "revision", ulong.MaxValue);
-        mayBePlainText = !valuesAreText && !isOfFront && revision is null && Text(json, "value") is { } written && MayBePlainText(written, value);
+        mayBePlainText = !valuesAreText && !isOfFront && revision is null && Member(json, "keyBase64") is null
+            && Text(json, "value") is { } written && MayBePlainText(written, value);
         var contentType = Text(json, "contentType");
         return new TransferRecord(key, value, contentType == StoreItem.DefaultContentType ? null : contentType)
         {
             Source = Text(json, "keyspace") ?? StoreKeyspace.DefaultName,
             Revision = revision is { } number ? new Revision(number) : null,
-            ExpiresAt = ReadExpiry(json),
+            ExpiresAt = ReadTime(json, "expires"),
+            LeaseEnds = ReadTime(json, "leaseEnds"),
             Lease = ReadLease(json),
             Flags = Number(json, "flags", isOfFront ? uint.MaxValue : ulong.MaxValue) ?? 0,
         };
@@ -158,7 +180,15 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         _ => throw new FormatException("its front is not true or false"),
     };
 
-    private static WallTime? ReadExpiry(JsonElement json) => Text(json, "expires") is not { } text ? null
+    private static void WriteIfAny(Utf8JsonWriter json, ReadOnlySpan<byte> name, object? value)
+    {
+        if (value is not null)
+        {
+            json.WriteString(name, value.ToString());
+        }
+    }
+
+    private static WallTime? ReadTime(JsonElement json, string name) => Text(json, name) is not { } text ? null
         : WallTime.TryParse(text, out var end) && end > WallTime.Zero ? end
         : throw new FormatException($"its expiry time, '{text}', is not a time such as 2026-01-31T12:00:00Z");
 
@@ -185,9 +215,10 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         }
     }
 
-    /// <summary>Whether a value that was decoded from base64 could be plain text. The base64 of binary data usually contains padding, + or /.</summary>
+    /// <summary>Whether a value that was read as base64 could be plain text. Only padding, or bytes that are text themselves, speak against that.</summary>
     public static bool MayBePlainText(string written, ReadOnlySpan<byte> decoded) =>
-        written.Length > 0 && written.All(char.IsAsciiLetterOrDigit) && !Utf8.IsValid(decoded);
+        written.Contains(' ') || (!written.TrimEnd().EndsWith('=')
+            && (!Utf8.IsValid(decoded) || Encoding.UTF8.GetString(decoded).Any(static each => char.IsControl(each) && !char.IsWhiteSpace(each))));
 
     // Tools such as jq write null for a member that a record does not have.
     private static JsonElement? Member(JsonElement json, string name) =>

@@ -7,6 +7,8 @@ internal sealed class OpenPipe(byte[] written) : MemoryStream(written)
 {
     private readonly TaskCompletionSource _reading = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    public override bool CanSeek => false;
+
     /// <summary>Completes when a read waits for more.</summary>
     public Task Waiting => _reading.Task;
 

@@ -22,6 +22,9 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
     /// <summary>Gets all of standard error so far, whenever the command has added text to it.</summary>
     public Action<string>? OnErrors { get; init; }
 
+    /// <summary>The standard output of the only command that is run; null for a new one each time.</summary>
+    public MemoryStream? Output { get; init; }
+
     /// <summary>Further environment variables.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
@@ -32,7 +35,7 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
 
     public async Task<CliResult> RunAsync(Stream input, CancellationToken cancellationToken, params string[] arguments)
     {
-        using var output = new MemoryStream();
+        using var output = Output ?? new MemoryStream();
         using var errors = new ObservedWriter(OnErrors);
         var host = new CliHost
         {

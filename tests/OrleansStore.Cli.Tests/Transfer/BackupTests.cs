@@ -31,10 +31,11 @@ public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<Repl
         var imported = (await PipeAsync(exported.Output, "import", "-")).Ends(ExitCode.Ok);
 
         Assert.Contains(exported.Lines, line => line.StartsWith("""{"key":"in-default","revision":""", StringComparison.Ordinal));
-        Assert.Contains("1 records belong to leases", exported.Errors);
-        Assert.Contains("Left out 1 records whose lease has ended", imported.Errors);
+        Assert.DoesNotContain("Left out", imported.Errors);
         Assert.Equal(created with { Id = 0 }, (await store.ListKeyspacesAsync()).Single(keyspace => keyspace.Name == "orders") with { Id = 0 });
         var after = await orders.ScanAsync().ToListAsync();
+        Assert.InRange(after[2].ExpiresAt!.Value - DateTimeOffset.UtcNow, TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(10));
+        Assert.Equal(1, after.RemoveAll(static item => item.Key.GetText() == "leased"));
         Assert.Equal([("expiring", true, 0u), ("flagged", false, 42u), ("permanent", false, 0u)], after.Select(Describe));
         Assert.Equal(before.Select(item => item.ExpiresAt), after.Select(item => item.ExpiresAt));
         Assert.True(after.Min(item => item.Revision) > before.Max(item => item.Revision));
@@ -206,20 +207,18 @@ public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<Repl
         (await PipeAsync(line, "import", "-", "--no-advance-revisions")).Ends(ExitCode.Ok);
     }
 
-    [Theory]
-    [InlineData(404, "not-found")]
-    [InlineData(503, "not-upgraded")]
-    public async Task Import_SaysThatRevisionsMayFall_IfTheStoreIsNotUpgraded(int status, string code)
+    [Fact]
+    public async Task Import_Fails_IfTheStoreCannotAdvanceItsRevisions()
     {
         await using var server = new ScriptedServer(request =>
-            request.Target.StartsWith("/v1/revisions", StringComparison.Ordinal) ? ScriptedReply.Problem(status, code)
+            request.Target.StartsWith("/v1/revisions", StringComparison.Ordinal) ? ScriptedReply.Problem(503, "not-upgraded")
             : request.Target.StartsWith("/v1/keyspaces", StringComparison.Ordinal) ? ScriptedReply.Problem(404, "not-found")
             : ScriptedReply.Put(1));
 
         var imported = await new Ostore(server.Address).RunAsync("""{"key":"a","revision":7,"text":"1"}"""u8.ToArray(), default, "import", "-");
 
-        Assert.Contains("were not advanced", imported.Ends(ExitCode.Ok).Errors);
-        Assert.StartsWith("imported 1 records", imported.Output, StringComparison.Ordinal);
+        Assert.Contains("--no-advance-revisions", imported.Ends(ExitCode.Failed).Errors);
+        Assert.StartsWith("imported 0 records", imported.Output, StringComparison.Ordinal);
     }
 
     [Fact]

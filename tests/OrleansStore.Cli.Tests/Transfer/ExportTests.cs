@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using OrleansStore.Cli.Tests.Support;
+using OrleansStore.Cli.Transfer;
 
 namespace OrleansStore.Cli.Tests.Transfer;
 
@@ -15,38 +16,22 @@ public sealed class ExportTests
         """;
 
     [Fact]
-    public async Task Export_TakesWhatASurvivorHolds_AndSaysSo_WhenTheMajorityIsLost()
+    public async Task Export_TakesWhatASurvivorHolds_OnlyWhenAsked()
     {
         await using var server = Serve(Survivor.Replace("STATE", "down", StringComparison.Ordinal));
         using var folder = new TestFolder();
         var path = Path.Combine(folder.Path, "all.ndjson");
 
-        var exported = (await Patient(server).RunAsync("export", path, "--timeout", "300ms", "--output", "json")).Ends(ExitCode.Unavailable);
+        var refused = (await Patient(server).RunAsync("export", path, "--timeout", "300ms")).Ends(ExitCode.Unavailable);
 
-        // The first page was still linearizable; the rest goes on behind it.
-        Assert.Equal(["a", "b"], KeysOf(await File.ReadAllLinesAsync(path)));
-        Assert.True(exported.Json.GetProperty("fromSurvivor").GetBoolean());
-        Assert.Contains("dc1 cannot reach dc2, dc3", exported.Errors);
-        Assert.Contains("may be missing", exported.Errors);
-        Assert.Contains(server.Requests, request =>
-            request.Target.Contains("start=a%00", StringComparison.Ordinal) && request.Target.Contains("consistency=uncommitted", StringComparison.Ordinal));
-    }
+        Assert.Matches("(?s)dc1 cannot reach dc2, dc3.*--from-survivor", refused.Errors);
+        Assert.Empty(Directory.GetFiles(folder.Path));
 
-    [Fact]
-    public async Task Export_LeavesAnOlderFileAlone_WhenTheMajorityIsLost()
-    {
-        await using var server = Serve(Survivor.Replace("STATE", "down", StringComparison.Ordinal));
-        using var folder = new TestFolder();
-        var path = Path.Combine(folder.Path, "all.ndjson");
-        await File.WriteAllTextAsync(path, "a better backup");
+        var exported = (await Patient(server).RunAsync("export", path, "--from-survivor", "--output", "json")).Ends(ExitCode.Ok);
 
-        (await Patient(server).RunAsync("export", path, "--timeout", "300ms", "--overwrite")).Ends(ExitCode.Unavailable);
-
-        Assert.Equal("a better backup", await File.ReadAllTextAsync(path));
-        Assert.Equal(["a", "b"], KeysOf(await File.ReadAllLinesAsync(path + ".partial")));
-
-        (await Patient(server).RunAsync("export", path, "--overwrite", "--from-survivor")).Ends(ExitCode.Ok);
         Assert.Equal(["b"], KeysOf(await File.ReadAllLinesAsync(path)));
+        Assert.True(exported.Json.GetProperty("fromSurvivor").GetBoolean());
+        Assert.Contains("may be missing", exported.Errors);
     }
 
     [Fact]
@@ -68,8 +53,42 @@ public sealed class ExportTests
 
         var failed = (await Patient(server).RunAsync("export", "--timeout", "300ms")).Ends(ExitCode.Unavailable);
 
-        Assert.Equal(["a"], KeysOf(failed.Lines));
-        Assert.Contains("after 1 records", failed.Errors);
+        Assert.Empty(failed.Bytes);
+    }
+
+    [LinuxFact, System.Runtime.Versioning.SupportedOSPlatform("linux")]
+    public async Task Export_IsReadableOnlyByItsOwner_AlsoInPlaceOfAReadableFile()
+    {
+        await using var server = Serve(Survivor);
+        using var folder = new TestFolder();
+        var path = Path.Combine(folder.Path, "all.ndjson");
+        await File.WriteAllTextAsync(path, "old");
+        await File.WriteAllTextAsync($"{path}.partial", "interrupted");
+        File.SetUnixFileMode($"{path}.partial", UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);
+
+        (await Patient(server).RunAsync("export", path, "--from-survivor", "--overwrite")).Ends(ExitCode.Ok);
+
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(path));
+    }
+
+    [Fact]
+    public async Task UnfinishedOutput_NeverLooksLikeAWholeExport()
+    {
+        using var output = new MemoryStream();
+
+        await Assert.ThrowsAsync<StoreException>(() => new ExportWriter(frame: null, asBase64: false).WriteAsync(FailAsync(), output));
+
+        Assert.EndsWith("\"}\n{\"end\":\"failed\"}\n", System.Text.Encoding.UTF8.GetString(output.ToArray()), StringComparison.Ordinal);
+
+        async IAsyncEnumerable<TransferRecord> FailAsync()
+        {
+            yield return new TransferRecord(StoreKey.FromText("large"), new byte[100_000], ContentType: null);
+            await Task.Yield();
+
+            // A process that is killed now leaves a line without its closing brace.
+            Assert.Equal((byte)'"', output.ToArray()[^1]);
+            throw new StoreException(ErrorCode.Unavailable, "The store has failed.");
+        }
     }
 
     [Fact]
@@ -109,16 +128,12 @@ public sealed class ExportTests
 
     private static Ostore Patient(ScriptedServer server) => new(server.Address) { Time = new SteppedTime() };
 
-    // One page as long as there is a majority; without, all that is behind it.
+    // The store has no majority.
     private static ScriptedServer Serve(string status) => new(request =>
         request.Target == "/v1/status" ? ScriptedReply.Of(200, status)
-        : request.Target.Contains("consistency=uncommitted", StringComparison.Ordinal) ? Page("b", "null")
-        : request.Target.Contains("cursor=", StringComparison.Ordinal) || !request.Target.StartsWith("/v1/kv", StringComparison.Ordinal)
-            ? ScriptedReply.Problem(503, "unavailable", ("Retry-After", "1"))
-        : Page("a", "\"c\""));
-
-    private static ScriptedReply Page(string key, string next) =>
-        ScriptedReply.Of(200, $$"""{"items":[{"key":"{{key}}","revision":1,"size":1,"contentType":"x","value":"AA=="}],"next":{{next}}}""");
+        : request.Target.Contains("consistency=uncommitted", StringComparison.Ordinal)
+            ? ScriptedReply.Of(200, """{"items":[{"key":"b","revision":1,"size":1,"contentType":"x","value":"AA=="}],"next":null}""")
+        : ScriptedReply.Problem(503, "unavailable", ("Retry-After", "1")));
 
     private static IEnumerable<string> KeysOf(IEnumerable<string> lines) =>
         lines.Select(line => System.Text.Json.JsonDocument.Parse(line).RootElement.GetProperty("key").GetString()!);

@@ -37,11 +37,11 @@ public sealed class ImportFormatTests(StoreFixture real) : IClassFixture<StoreFi
     {
         var prefix = TestKeys.Unique();
         var text = Etcd.Replace("KEY", Base64(prefix + "a/b"), StringComparison.Ordinal).Replace("LAST", Base64(prefix + "c"), StringComparison.Ordinal);
-        var imported = (await ImportAsync(Encoding.UTF8.GetBytes(text), "--output", "json")).Ends(ExitCode.Ok);
+        var imported = (await ImportAsync(Encoding.UTF8.GetBytes(text), "--output", "json", "--lease-ttl", "1h")).Ends(ExitCode.Ok);
 
         Assert.Equal("etcd", imported.Json.GetProperty("format").GetString());
         Assert.Equal(2, imported.Json.GetProperty("written").GetInt32());
-        Assert.Contains("lease of 1 records", imported.Errors);
+        Assert.Contains("\"expires\"", (await _ostore.RunAsync("export", "--prefix", $"{prefix}c")).Output);
         Assert.Equal("1", (await _ostore.RunAsync("get", $"{prefix}a/b")).Output);
     }
 
@@ -65,13 +65,15 @@ public sealed class ImportFormatTests(StoreFixture real) : IClassFixture<StoreFi
     }
 
     [Fact]
-    public async Task Import_SaysThatBase64MayBeText_AndReadsItAsText_WhenAsked()
+    public async Task Import_RefusesBase64ThatMayBeText_AndReadsItAsText_WhenAsked()
     {
         var prefix = TestKeys.Unique();
         var lines = Encoding.UTF8.GetBytes($$"""{"key":"{{prefix}}word","value":"test"}""" + "\n" + $$"""{"key":"{{prefix}}text","text":"test"}""" + "\n");
 
-        Assert.Contains("--format ndjson-text", (await ImportAsync(lines)).Ends(ExitCode.Ok).Errors);
-        Assert.Equal("test", (await _ostore.RunAsync("get", $"{prefix}text")).Output);
+        Assert.Contains("--format ndjson-text", (await ImportAsync(lines)).Ends(ExitCode.Failed).Errors);
+        (await _ostore.RunAsync("get", $"{prefix}word")).Ends(ExitCode.NotFound);
+        (await ImportAsync(lines, "--format", "ndjson")).Ends(ExitCode.Ok);
+        Assert.Equal(Convert.FromBase64String("test"), (await _ostore.RunAsync("get", $"{prefix}word")).Bytes);
 
         Assert.Empty((await ImportAsync(lines, "--format", "ndjson-text")).Ends(ExitCode.Ok).Errors);
         Assert.Equal("test", (await _ostore.RunAsync("get", $"{prefix}word")).Output);
@@ -81,11 +83,34 @@ public sealed class ImportFormatTests(StoreFixture real) : IClassFixture<StoreFi
     [InlineData("", true)]
     [InlineData(""","contentType":"text/plain" """, true)]
     [InlineData(""","flags":0""", false)]
-    public async Task Import_SaysThatTheValuesOfAnArrayMayBeText_UnlessConsulWroteThem(string members, bool warns)
+    public async Task Import_RefusesAnArrayWhoseValuesMayBeText_UnlessConsulWroteIt(string members, bool refuses)
     {
         var array = Encoding.UTF8.GetBytes($$"""[{"key":"{{TestKeys.Unique()}}","value":"paid"{{members}}}]""");
 
-        Assert.Equal(warns, (await ImportAsync(array)).Ends(ExitCode.Ok).Errors.Contains("--format ndjson-text", StringComparison.Ordinal));
+        var imported = (await ImportAsync(array)).Ends(refuses ? ExitCode.Failed : ExitCode.Ok);
+
+        Assert.Equal(refuses, imported.Errors.Contains("--format ndjson-text", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Import_LeavesOutALockOfEtcd()
+    {
+        var key = $"{TestKeys.Unique()}nightly/694d7f2c1b0a3c05";
+
+        var imported = await ImportAsync(Encoding.UTF8.GetBytes($$"""{"kvs":[{"key":"{{Base64(key)}}","lease":{{0x694d7f2c1b0a3c05}}}]}"""));
+
+        Assert.Contains("Left out 1 locks", imported.Ends(ExitCode.Ok).Errors);
+        (await _ostore.RunAsync("get", key)).Ends(ExitCode.NotFound);
+    }
+
+    [Fact]
+    public async Task Import_KeepsAllBitsOfTheFlagsOfConsul()
+    {
+        (await _ostore.RunAsync("keyspace", "create", "flagged", "--buckets", "1")).Ends(ExitCode.Ok);
+
+        (await ImportAsync("""[{"key":"a","flags":3304740253564472344,"value":"MQ=="}]"""u8.ToArray(), "-k", "flagged")).Ends(ExitCode.Ok);
+
+        Assert.Contains("\"flags\":3304740253564472344", (await _ostore.RunAsync("export", "-k", "flagged")).Output);
     }
 
     [Theory]
@@ -104,6 +129,14 @@ public sealed class ImportFormatTests(StoreFixture real) : IClassFixture<StoreFi
 
     [Theory]
     [InlineData("""{"header":{},"kvs":[{"key":"KEY","value":"MQ=="}],"more":true,"count":6}""", "\"more\":true and holds 1 of 6")]
+    [InlineData("""{"kvs":[{"key":"KEY","value":"MQ=="},{"key":"eg==","value":"MQ==","lease":7}]}""", "--lease-ttl")]
+    [InlineData("""[{"Key":"TEXT","Flags":0,"Value":"MQ==","Session":"adf4238a-882b-9ddc-4a9d-5b6758e4159e"}]""", "--lease-ttl")]
+    [InlineData("{\"key\":\"TEXT\",\"text\":\"1\"}\n\n{\"key\":\"z\",\"value\":\"paid\"}", "--format ndjson-text")]
+    [InlineData("""{"key":"TEXT","value":"very good"}""", "--format ndjson-text"), InlineData("""{"key":"TEXT","value":"/var/log"}""", "--format ndjson-text")]
+    [InlineData("{\"key\":\"TEXT\",\"text\":\"1\"}\n{\"end\":\"failed\"}", "has failed after 1 records")]
+    [InlineData("{\"key\":\"TEXT\",\"text\":\"1\"}\n{\"key\":\"z\",\"te", "ends within line 2")]
+    [InlineData("{\"export\":{\"version\":1,\"keyspaces\":[{\"name\":\"default\"}]}}\n{\"key\":\"TEXT\",\"text\":\"1\"}\n", "without its last line")]
+    [InlineData("""[{"key":"TEXT","flags":0,"value":"MQ=="},{"key":"z",""", "cannot be read at record 2")]
     [InlineData("""{"more":true,"kvs":[{"key":"KEY","value":"MQ=="}]}""", "partial")]
     [InlineData("""{"header":{},"kvs":[{"key":"KEY","value":"MQ=="}],"count":"2"}""", "holds 1 of 2")]
     [InlineData("""{"header":{},"count":6}""", "holds 0 of 6")]

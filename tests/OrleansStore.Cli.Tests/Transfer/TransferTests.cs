@@ -239,24 +239,25 @@ public sealed class TransferTests(StoreFixture real) : IClassFixture<StoreFixtur
         Assert.Contains("ancelled", (await running.WaitAsync(TimeSpan.FromMinutes(1))).Ends(ExitCode.Failed).Errors);
     }
 
-    [Theory]
-    [InlineData("a%20b%00")]
-    [InlineData("YSBiAA==", "--key-base64")]
-    public async Task Export_SaysWhereToGoOn_WhenTheStoreFails(string start, params string[] options)
+    [Fact]
+    public async Task Export_LeavesOnlyAFileThatImportRefuses_WhenTheStoreFails()
     {
-        await using var server = new ScriptedServer(request => request.Target.Contains("cursor=", StringComparison.Ordinal)
-            ? ScriptedReply.Problem(503, "throttled", ("Retry-After", "1"))
-            : ScriptedReply.Of(200, """{"items":[{"key":"a%20b","revision":1,"size":1,"contentType":"x","value":"AA=="}],"next":"c"}"""));
+        const string Page = """{"records":[{"key":"cut-off","revision":1,"contentType":"x","value":"AA==","flags":0}],"last":"cut-off"}""";
+        await using var server = new ScriptedServer(request =>
+            request.Method == "POST" ? ScriptedReply.Of(200, """{"id":"1","time":"2027-01-05T14:31:00Z"}""")
+            : request.Target.StartsWith("/v1/exports/1?", StringComparison.Ordinal) && request.Method == "GET"
+                ? ScriptedReply.Of(200, """{"buckets":1,"hasRecords":true,"hasFiles":false}""")
+            : request.Target.Contains("start=&end=&bucket=0", StringComparison.Ordinal) ? ScriptedReply.Of(200, Page)
+            : ScriptedReply.Problem(503, "throttled", ("Retry-After", "1")));
         using var folder = new TestFolder();
         var path = Path.Combine(folder.Path, "part.ndjson");
 
-        var failed = (await new Ostore(server.Address) { Time = new SteppedTime() }.RunAsync(["export", path, "--timeout", "300ms", .. options]))
+        (await new Ostore(server.Address) { Time = new SteppedTime() }.RunAsync("export", path, "-k", "default", "--timeout", "300ms"))
             .Ends(ExitCode.Unavailable);
 
-        Assert.Contains("after 1 records", failed.Errors);
-        Assert.Contains($"--start {start}.", failed.Errors);
         Assert.False(File.Exists(path));
-        Assert.Single(await File.ReadAllLinesAsync(path + ".partial"));
+        Assert.Contains("has failed after 1 records", (await _ostore.RunAsync("import", path + ".partial")).Ends(ExitCode.Failed).Errors);
+        (await _ostore.RunAsync("get", "cut-off")).Ends(ExitCode.NotFound);
     }
 
     [Fact]
