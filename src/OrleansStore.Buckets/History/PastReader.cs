@@ -21,7 +21,8 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
     /// <summary>Collects a page.</summary>
     /// <param name="request">The range, the moment, and the bounds of the page.</param>
     /// <param name="add">Receives the records.</param>
-    public PageRead Read(ScanRequest request, Action<PackedRecord> add)
+    /// <param name="isHidden">Selects current records that count as missing.</param>
+    public PageRead Read(ScanRequest request, Action<PackedRecord> add, Predicate<PackedRecord>? isHidden = null)
     {
         if (request.Moment.Revision > revision)
         {
@@ -31,7 +32,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         var range = KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End);
         if (request.Moment.IsNow)
         {
-            var next = PageCollector.Collect(records.Range(request), request, add);
+            var next = PageCollector.Collect(records.Range(request, isHidden), request, add);
             return new PageRead(ReadStatus.Found, revision, next) { Totals = request.IncludeTotals ? Totals(records.CountIn(range)) : null };
         }
 

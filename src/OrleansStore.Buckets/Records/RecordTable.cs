@@ -135,15 +135,20 @@ internal sealed class RecordTable
     }
 
     /// <summary>Returns the matching record with the earliest expiry, or null if there is none. Use <see cref="Complete"/> to read beyond its key.</summary>
-    public PackedRecord? FindNext(Func<PackedRecord, bool> isWanted)
-    {
-        var item = _expiring.First();
-        if (item is not null && !isWanted(new PackedRecord(item)))
-        {
-            item = _expiring.Current.From(ByExpiry.Of(item).ToArray()).FirstOrDefault(each => isWanted(new PackedRecord(each)));
-        }
+    public PackedRecord? FindNext(Func<PackedRecord, bool> isWanted) => ListByExpiry().FirstOrDefault(isWanted) is { IsValid: true } record ? record : null;
 
-        return item is null ? null : new PackedRecord(item);
+    /// <summary>Returns the records that expire, earliest first; valid until the next change. Use <see cref="Complete"/> to read beyond their keys.</summary>
+    public IEnumerable<PackedRecord> ListByExpiry()
+    {
+        // The first one is kept in memory, and is often enough.
+        if (_expiring.First() is { } first)
+        {
+            yield return new PackedRecord(first);
+            foreach (var item in _expiring.Current.From(ByExpiry.Of(first).ToArray()).Skip(1))
+            {
+                yield return new PackedRecord(item);
+            }
+        }
     }
 
     /// <summary>The records of a lease or intent; valid until the next change. Use <see cref="Complete"/> to read beyond their keys.</summary>

@@ -180,13 +180,13 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>Whether memory is short. If so, entries are not retained for unreachable members, which receive a snapshot when they return.</summary>
     public bool IsMemoryShort { get => _parts.Conditions.IsMemoryShort; set => _parts.Conditions.IsMemoryShort = value; }
 
+    /// <summary>Whether the wall clock agrees with those of the peers. If not, local reads do not use it to hide expired records.</summary>
+    internal bool TrustsClock { get => _parts.Conditions.TrustsClock; set => _parts.Conditions.TrustsClock = value; }
+
     /// <summary>The most history that the memory of the replicas allows now. A leader shortens a longer one.</summary>
     internal long AffordableHistoryBytes { get => _parts.Duties.History.AffordableBytes; set => _parts.Duties.History.AffordableBytes = value; }
 
-    /// <summary>
-    /// The feature level that every process that may host a member of this group supports. It never decreases. The bucket upgrades to it as soon as its leader
-    /// is awake.
-    /// </summary>
+    /// <summary>The feature level that every possible host of a member supports. It never decreases. An awake leader upgrades the bucket to it.</summary>
     public ushort FeatureFloor { get => _parts.Duties.Settings.FeatureFloor; set => _parts.Duties.Settings.FeatureFloor = value; }
 
     /// <summary>The policy in the current topology. A leader appends it to the log before its next command.</summary>

@@ -62,8 +62,9 @@ internal sealed class ReplicaParts
 
         // The handling of requests, sleep, and the output of the core.
         var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership, Flushes);
-        var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, replyMemory, Conditions, options);
-        Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, Responder);
+        var overdue = new OverdueRecords(core, Applied, Clock, Blocked, Conditions, options.MaxClockDifference);
+        var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, replyMemory, Conditions, overdue, options);
+        Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, overdue, Responder);
         var turns = new KeyTurns(Clock, Conditions);
         Votes = new VoteHandler(
             core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, replyMemory, Responder, Duties.History,
@@ -71,7 +72,8 @@ internal sealed class ReplicaParts
         var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder, Duties.History, turns);
         var nearby = new NearbyHandler(core, Conditions, Replay, SplitGate, Forwarded, Reads, Responder);
         Requests = new RequestDispatcher(
-            core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, nearby, Leadership, SplitGate, replyMemory, Responder);
+            core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, nearby, Leadership, SplitGate, replyMemory, overdue,
+            Responder);
         Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);
         OwnRepair = new RepairRequester(core, Applied, Clock, Conditions, Snapshots, effects);
         PeerRepairs = new RepairResponder(core, Applied, Clock, Snapshots, Members, Sleep, effects);

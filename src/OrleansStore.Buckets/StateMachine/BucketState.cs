@@ -22,7 +22,7 @@ namespace OrleansStore.Buckets.StateMachine;
 /// <remarks>
 /// <para>
 /// A command first advances the applied time to max(previous, stamp). It then expires a bounded number each of records, sessions and idempotency keys, and
-/// finally performs its own action. Reads do not check expiry: an expired record is visible until a command removes it.
+/// finally performs its own action. An expired record is part of the state until a command removes it. The replica keeps requests from seeing it.
 /// </para>
 /// <para>One thread applies commands and reads the live state. An exception other than those of decoding leaves the state unusable: the replica stops.</para>
 /// </remarks>
@@ -242,9 +242,9 @@ public sealed class BucketState
         return ReadPage(request, page.Add);
     }
 
-    internal PageRead ReadPage(ScanRequest request, Action<PackedRecord> add) =>
+    internal PageRead ReadPage(ScanRequest request, Action<PackedRecord> add, Predicate<PackedRecord>? isHidden = null) =>
         new PastReader(Records, _state.Journal.History.Current, Revision, AppliedTime, CompactionMark, Range) { InheritedStart = Lineage.HistoryStart }
-            .Read(request, add);
+            .Read(request, add, isHidden);
 
     /// <summary>Looks up a request before it is proposed. Does not change the state.</summary>
     /// <param name="command">The command that would be proposed.</param>
@@ -380,6 +380,12 @@ public sealed class BucketState
     /// <inheritdoc cref="OutboxReader.Acknowledge"/>
     internal Transaction? Acknowledge(BucketId target, ErrandMark performed) => _state.Outbox.Acknowledge(target, performed);
 
+    /// <summary>The most records that one command lets expire.</summary>
+    internal long ExpirationsPerCommand => (long)Limits.MaxExpirationsPerCommand * Math.Min(Policy.SlotsAfter(Range.Splits), MaxExpirationFactor);
+
+    /// <inheritdoc cref="PreparedLocks.ListDue"/>
+    internal IEnumerable<StoreKey> ListDue(WallTime time) => _state.Locks.ListDue(time);
+
     /// <inheritdoc cref="PreparedLocks.IsBlocked"/>
     internal bool IsBlocked(Transaction transaction) => _state.Locks.IsBlocked(transaction);
 
@@ -419,7 +425,7 @@ public sealed class BucketState
     private void ExpireDue()
     {
         // Records removed together with a lease also count towards the limit.
-        var limit = (long)Limits.MaxExpirationsPerCommand * Math.Min(Policy.SlotsAfter(Range.Splits), MaxExpirationFactor);
+        var limit = ExpirationsPerCommand;
         while (_state.Journal.EventCount < limit && _state.Locks.TryGetDue(AppliedTime, out var due))
         {
             _state.Writer.Expire(due);

@@ -52,9 +52,11 @@ public sealed class DueTimeTests
 
         // Proposals are refused for an election timeout, and what was due in it must be done after it.
         group.Tick(10);
-        Assert.Equal(ReadStatus.Found, group.Read(1, "a").Status);
+        var read = group.Submit(1, new ReadRequest(Key("a"), ReadConsistency.Linearizable, group.Later));
+        group.Settle();
+        Assert.False(group[1].HasReply(read));
         group.Tick(20);
-        Assert.Equal(ReadStatus.NotFound, group.Read(1, "a").Status);
+        Assert.Equal(ReadStatus.NotFound, group[1].TakeReply(read).Read?.Status);
     }
 
     [Fact]

@@ -10,6 +10,9 @@ namespace OrleansStore.Buckets.Replicas.Leader;
 /// <summary>Connects the work that a leader starts on its own to the replica's proposals, applied changes and ticks.</summary>
 internal sealed class LeaderDuties
 {
+    // The records that the commands of one round of replication let expire. Requests for the others wait, but applying more would delay all requests.
+    private const int MaxExpirationsPerRound = 8192;
+
     private readonly RaftCore _core;
     private readonly AppliedState _applied;
     private readonly ReplicaClock _clock;
@@ -98,7 +101,7 @@ internal sealed class LeaderDuties
         }
     }
 
-    /// <summary>Proposes a shorter history, the deadlines of leases and locks, and one command at a time that expires locks or records.</summary>
+    /// <summary>Proposes a shorter history, the deadlines of leases and locks, and one round of commands at a time that expire locks or records.</summary>
     /// <param name="acceptsWrites">Whether there is capacity for the checkpoints of locks.</param>
     /// <returns>Whether the deletion of expired locks was proposed.</returns>
     public bool ProposeExpiries(bool acceptsWrites)
@@ -127,7 +130,11 @@ internal sealed class LeaderDuties
         else if (!_proposals.IsExpiryPending && _applied.State.NextDueTime is { } due && due <= _clock.ReadBucketTime())
         {
             _proposals.IsExpiryPending = true;
-            _proposals.AddOwn(new AdvanceTimeCommand(_clock.ReadBucketTime()));
+            var (now, state) = (_clock.ReadBucketTime(), _applied.State);
+            for (long left = state.ListDue(now).Take(MaxExpirationsPerRound).Count(); left > 0; left -= state.ExpirationsPerCommand)
+            {
+                _proposals.AddOwn(new AdvanceTimeCommand(now));
+            }
         }
 
         return false;

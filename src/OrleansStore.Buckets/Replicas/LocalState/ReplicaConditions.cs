@@ -31,6 +31,8 @@ internal sealed class ReplicaConditions
 
     public bool IsMemoryShort { get; set; }
 
+    public bool TrustsClock { get; set; } = true;
+
     public long MaxRangeBytes { get; set; } = long.MaxValue;
 
     /// <summary>Returns whether the changes of all buckets exceed their budget. That can change many times between two ticks.</summary>

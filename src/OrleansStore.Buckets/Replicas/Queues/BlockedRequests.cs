@@ -5,7 +5,7 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Queues;
 
-/// <summary>The requests that wait for keys that a prepared cross-bucket transaction has locked.</summary>
+/// <summary>The requests that wait for keys that a prepared cross-bucket transaction has locked, or for the removal of expired records.</summary>
 /// <remarks>
 /// A waiting request holds no locks in this bucket. It queues behind earlier ones for the same keys, so there is no starvation. Only a
 /// prepare request passes others, if its transaction is older, so that all buckets grant their keys in the same order.
@@ -28,6 +28,9 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
 
     // Whether the wait of a request may end by the passing of time alone.
     private bool _hasTimedWaiter;
+
+    // Whether the wait of a request may end with any applied entry.
+    private bool _awaitsEntries;
 
     public int Count => _requests.Count;
 
@@ -65,6 +68,21 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
         _requests.Add((token, request));
         _hasTimedWaiter = true;
     }
+
+    /// <summary>As <see cref="AddAside"/>, but the request is also retried after each applied entry, and redirected if this replica does not lead.</summary>
+    public void AddUntilApplied(ulong token, BucketRequest request)
+    {
+        if (core.Role != RaftRole.Leader)
+        {
+            responder.Refuse(token, request, Refusal.NotLeader);
+            return;
+        }
+
+        AddAside(token, request);
+        _awaitsEntries = true;
+    }
+
+    public void OnEntriesApplied() => _mayProceed |= _awaitsEntries;
 
     /// <summary>Has the next flush retry the waiting requests, for example because locks were released.</summary>
     public void RequestRetry() => _mayProceed = true;
@@ -177,7 +195,7 @@ internal sealed class BlockedRequests(RaftCore core, AppliedState applied, Repli
         var all = _requests.ToArray();
         _requests.Clear();
         _wantedKeys.Clear();
-        _hasTimedWaiter = false;
+        (_hasTimedWaiter, _awaitsEntries) = (false, false);
         return all;
     }
 }

@@ -38,6 +38,7 @@ internal sealed class EntryApplier(
             Apply(entry);
         }
 
+        blocked.OnEntriesApplied();
         core.AcknowledgeApply(clock.Now, entries);
     }
 

@@ -9,10 +9,10 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Requests;
 
-/// <summary>Decides when a read may be answered, and what it must wait for: a ReadIndex round, an applied index, or a prepared transaction.</summary>
+/// <summary>Decides when a read may be answered, and what it must wait for: a ReadIndex round, an applied index, a transaction or an expiry.</summary>
 internal sealed class ReadHandler(
     RaftCore core, AppliedState applied, ReplicaClock clock, StateReader reader, ReadQueue queue, BlockedRequests blocked, Backlog backlog, LockKeeper locks,
-    LeaseKeeper leases, SplitGate splits, Responder responder)
+    LeaseKeeper leases, SplitGate splits, OverdueRecords overdue, Responder responder)
 {
     /// <summary>Whether a linearizable read can be answered without a round (invariant "lease safety").</summary>
     /// <remarks>The core's applied index advances only when this replica acknowledges entries, so the two indexes must agree.</remarks>
@@ -39,7 +39,7 @@ internal sealed class ReadHandler(
     {
         var index = FindIndexUnderLease(request);
         var mustWait = index is null || index > applied.Index;
-        if ((mustWait && queue.IsLagging) || OverlapsPrepared(request))
+        if ((mustWait && queue.IsLagging) || OverlapsPrepared(request) || overdue.AreReadBy(request))
         {
             return false;
         }
@@ -148,6 +148,11 @@ internal sealed class ReadHandler(
         if (request is ReadRequest { Key: var key } && key == BucketSurvey.Key)
         {
             responder.ReplyWithRecord(token, State.GetStatistics().ToRecord());
+            return;
+        }
+
+        if (overdue.TryDelayRead(token, request))
+        {
             return;
         }
 

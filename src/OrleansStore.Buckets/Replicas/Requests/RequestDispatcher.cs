@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Members;
 using OrleansStore.Buckets.Replicas.Queues;
@@ -11,7 +12,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 internal sealed class RequestDispatcher(
     RaftCore core, ReplicaClock clock, ReplicaConditions conditions, Backlog backlog, ElectionWaiters election, ReadQueue readQueue, BlockedRequests blocked,
     WriteHandler writes, VoteHandler votes, ReadHandler reads, NearbyHandler nearby, Leadership leadership, SplitGate splits, ReplyMemory memory,
-    Responder responder)
+    OverdueRecords overdue, Responder responder)
 {
     public void Submit(ulong token, BucketRequest request)
     {
@@ -147,6 +148,9 @@ internal sealed class RequestDispatcher(
 
         switch (request)
         {
+            case WriteRequest early when overdue.TryDelayWrite(token, request, early.Transaction):
+            case PartRequest { Command: PrepareCommand prepare } when overdue.TryDelayWrite(token, request, prepare.Part.Transaction):
+                break;
             case WriteRequest write:
                 writes.Accept(token, write);
                 break;

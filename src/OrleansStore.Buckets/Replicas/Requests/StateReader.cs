@@ -12,7 +12,7 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <remarks>A read that would wait for the disk finishes in the background, on a copy of the state. Its result is fixed by then.</remarks>
 internal sealed class StateReader(
     RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, BackgroundReads background, Backlog backlog, Responder responder,
-    ReplyMemory memory, ReplicaConditions conditions, BucketReplicaOptions options)
+    ReplyMemory memory, ReplicaConditions conditions, OverdueRecords overdue, BucketReplicaOptions options)
 {
     public void Answer(ulong token, BucketRequest request)
     {
@@ -20,13 +20,14 @@ internal sealed class StateReader(
             ? uncommitted.Read()
             : applied.State;
         var copies = request is QueryRequest ? responder.CountCopies() : default;
+        var expired = request.IsLocalRead ? overdue.HiddenUpTo : null;
         if (request is PageRequest { Scan.Moment.Time: { } time } && TimeUntilSettled(time) is { Ticks: > 0 } wait)
         {
             responder.Reply(new BucketReply(token, Page: new ScanPage(ReadStatus.Throttled, [], null, Revision.None, LogIndex.None) { RetryAfter = wait }));
         }
         else if (!state.Tables.IsSlow || IsCached(state, request))
         {
-            Send(token, request, memory.TryReserve(Read(token, request, state, applied.Index, copies), state), Refusal.Throttled);
+            Send(token, request, memory.TryReserve(Read(token, request, state, applied.Index, copies, expired), state), Refusal.Throttled);
         }
         else if (backlog.IsFull)
         {
@@ -34,7 +35,7 @@ internal sealed class StateReader(
         }
         else
         {
-            AnswerLater(token, request, state.Freeze(), applied.Index, copies);
+            AnswerLater(token, request, state.Freeze(), applied.Index, copies, expired);
         }
     }
 
@@ -45,28 +46,29 @@ internal sealed class StateReader(
         _ => ((PageRequest)request).Scan is { Moment.IsNow: true } scan && scan.Namespace == NamespaceId.System,
     };
 
-    private BucketReply Read(ulong token, BucketRequest request, BucketState state, LogIndex index, int copies) => request switch
+    private BucketReply Read(ulong token, BucketRequest request, BucketState state, LogIndex index, int copies, WallTime? expired) => request switch
     {
-        ReadRequest read => new BucketReply(token, Read: ReadRecord(read, state, index)),
+        ReadRequest read => new BucketReply(token, Read: ReadRecord(read, state, index, expired)),
         QueryRequest query when RangeMemory.Exceeds(state, query.Transaction, conditions.MaxRangeBytes) =>
             new BucketReply(token) { Query = new WriteResult(WriteStatus.RangeTooLarge, Revision.None) },
         QueryRequest query => new BucketReply(token) { Query = state.Query(query.Transaction, query.Since) with { DurableCopies = copies } },
-        _ => new BucketReply(token, Page: ReadPage(((PageRequest)request).Scan, state, index)),
+        _ => new BucketReply(token, Page: ReadPage(((PageRequest)request).Scan, state, index, expired)),
     };
 
-    private static ReadResult ReadRecord(ReadRequest read, BucketState state, LogIndex index)
+    private static ReadResult ReadRecord(ReadRequest read, BucketState state, LogIndex index, WallTime? expired)
     {
         var found = read.Key.Namespace == NamespaceId.Versions
             ? state.Records.TryReadVersion(read.Key, out var record)
-            : state.Records.TryGet(read.Key, out record);
+            : state.Records.TryGet(read.Key, out record) && !OverdueRecords.IsExpired(record, expired);
         return new ReadResult(found ? ReadStatus.Found : ReadStatus.NotFound, found ? record.ToRecord() : null, state.Revision, index);
     }
 
-    internal static ScanPage ReadPage(ScanRequest scan, BucketState state, LogIndex index)
+    internal static ScanPage ReadPage(ScanRequest scan, BucketState state, LogIndex index, WallTime? expired = null)
     {
         // Each record is converted at once, so that a page without values does not hold them.
         var page = ImmutableArray.CreateBuilder<StoreRecord>();
-        var shown = state.ReadPage(scan, record => page.Add(PageCollector.Show(record, scan)));
+        var shown = state.ReadPage(
+            scan, record => page.Add(PageCollector.Show(record, scan)), expired is null ? null : record => OverdueRecords.IsExpired(record, expired));
         return new ScanPage(shown.Status, page.DrainToImmutable(), shown.Next, shown.Revision, index)
         {
             Oldest = shown.Oldest,
@@ -75,13 +77,13 @@ internal sealed class StateReader(
         };
     }
 
-    private void AnswerLater(ulong token, BucketRequest request, BucketState frozen, LogIndex index, int copies)
+    private void AnswerLater(ulong token, BucketRequest request, BucketState frozen, LogIndex index, int copies, WallTime? expired)
     {
         // The first refusal remains if the read fails.
         var (result, refusal) = ((BucketReply?)null, Refusal.Unavailable);
         background.Start(
             frozen,
-            () => (result, refusal) = (memory.TryReserve(Read(token, request, frozen, index, copies), frozen), Refusal.Throttled),
+            () => (result, refusal) = (memory.TryReserve(Read(token, request, frozen, index, copies, expired), frozen), Refusal.Throttled),
             () => Send(token, request, result, refusal));
     }
 

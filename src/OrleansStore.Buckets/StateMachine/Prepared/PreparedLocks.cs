@@ -59,6 +59,10 @@ internal sealed class PreparedLocks(RecordTable records, PartTable parts)
         return due.IsValid;
     }
 
+    /// <summary>Returns the keys of the records that are due at a time and that no prepared part depends on, in the order of their removal.</summary>
+    public IEnumerable<StoreKey> ListDue(WallTime time) => records.ListByExpiry().TakeWhile(record => record.ExpiresAt <= time)
+        .Where(record => parts.Locks.IsEmpty || !IsKept(record)).Select(static record => new StoreKey(record.Namespace, record.Key));
+
     private bool UsesLockedRecordDueBy(Transaction transaction, WallTime time) =>
         transaction.Guards.Select(static guard => guard.Key).Concat(transaction.AllOperations.Select(static operation => operation.Key))
             .Any(key => parts.Locks.IsLocked(key) && records.Reader.TryGet(key, out var record) && record.ExpiresAt <= time);

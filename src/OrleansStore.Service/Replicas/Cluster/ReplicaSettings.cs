@@ -48,6 +48,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         replica.RefusesDeletes = view.Space == DiskSpaceState.Critical || (view.RefusesWritesWith == WriteStatus.Throttled && replica.State.HasTables);
         replica.IsSpaceShort = view.Space != DiskSpaceState.Ample;
         replica.IsMemoryShort = view.IsMemoryShort;
+        replica.TrustsClock = view.MayLead;
         replica.AffordableHistoryBytes = view.FindAffordableHistory(config, logOnly);
         replica.Conditions.ReadsLocally = FindPolicy(topology.Placement) is { Rules.ReadsLocally: true };
         replica.Conditions.Leaving = [.. config.Members.Where(member => !topology.Placement.IsHeldBy(bucket, new SiloId(member.Datacenter)))];
