@@ -47,7 +47,7 @@ public sealed class ConfigurationTests : StoreTest, IDisposable
     [InlineData("{\"Rate\": 2, \"rate\": 3}")]
     [InlineData("{\"Rate\": \"\\ud800\"}")]
     [InlineData(null)]
-    public async Task InvalidOrDeletedRecord_ChangesNeitherTheSettingsNorTheCopy(string? invalid)
+    public async Task InvalidOrDeletedRecord_KeepsTheSettingsOfARunningProgram_AndFailsAStart(string? invalid)
     {
         await PutAsync(Key, """{"Rate": 1}""");
         using var running = Load(Patient);
@@ -55,12 +55,11 @@ public sealed class ConfigurationTests : StoreTest, IDisposable
         await (invalid is null ? Client.DeleteAsync(Key) : Client.PutTextAsync(Key, invalid)).ThrowIfNotApplied();
 
         await ReportedAsync("was not reloaded");
-        using var restarted = Load(Patient);
         ((IConfigurationRoot)running).Reload();
-        Assert.Equal(("1", "1"), (running["Rate"], restarted["Rate"]));
-        Assert.IsType(invalid is null ? typeof(StoreException) : typeof(InvalidDataException), Record.Exception(() => Load(Patient, keepsCopy: false)));
+        Assert.Equal(("1", invalid is not null), (running["Rate"], File.Exists(CopyPath)));
+        Assert.IsType(invalid is null ? typeof(StoreException) : typeof(InvalidDataException), Record.Exception(() => Load(Patient)));
         await PutAsync(Key, """{"Rate": 4}""");
-        await Until.TrueAsync("both have the valid version", () => (running["Rate"], restarted["Rate"]) is ("4", "4"));
+        await Until.TrueAsync("the valid version is loaded and copied", () => running["Rate"] == "4" && File.Exists(CopyPath));
     }
 
     [Fact]
@@ -91,6 +90,18 @@ public sealed class ConfigurationTests : StoreTest, IDisposable
         await File.WriteAllTextAsync(CopyPath, "{\"Rate\"");
         Assert.Throws<StoreException>(() => Load(Impatient));
         Assert.Contains("its copy cannot be used", Assert.Single(_errors).Message);
+    }
+
+    [Fact]
+    public async Task DeletedRecord_DoesNotReturnFromTheCopy()
+    {
+        await PutAsync(Key, """{"Rate": 1}""");
+        Load(Patient).Dispose();
+        await Client.DeleteAsync(Key);
+
+        Assert.Equal(ErrorCode.NotFound, Assert.Throws<StoreException>(() => Load(Patient)).Code);
+        Store.Disconnect();
+        Assert.True(Assert.Throws<StoreException>(() => Load(Impatient)).IsTransient);
     }
 
     [Fact]
@@ -126,7 +137,7 @@ public sealed class ConfigurationTests : StoreTest, IDisposable
         using var configuration = Load(Patient);
 
         Assert.Equal("ä", configuration["Hosts:0"]);
-        Assert.Contains("not copied", Assert.Single(_errors).Message);
+        Assert.Contains("was not updated", Assert.Single(_errors).Message);
     }
 
     [Fact]
@@ -140,11 +151,11 @@ public sealed class ConfigurationTests : StoreTest, IDisposable
         Assert.Contains("Rate=1 (OrleansStore record 'config/billing')", configuration.GetDebugView());
     }
 
-    private ConfigurationManager Load(string connectionString, bool isOptional = false, bool keepsCopy = true)
+    private ConfigurationManager Load(string connectionString, bool isOptional = false)
     {
         var configuration = new ConfigurationManager { ["ConnectionStrings:orleansstore"] = connectionString };
         configuration.AddOrleansStore(
-            Key, options => (options.CopyPath, options.OnError, options.Optional, options.KeepsCopy) = (CopyPath, _errors.Enqueue, isOptional, keepsCopy));
+            Key, options => (options.CopyPath, options.OnError, options.Optional) = (CopyPath, _errors.Enqueue, isOptional));
         return configuration;
     }
 

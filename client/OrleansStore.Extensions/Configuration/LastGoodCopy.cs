@@ -11,6 +11,14 @@ internal sealed class LastGoodCopy(StoreConfigurationSource source)
     /// <summary>Returns the copy, or null if there is none.</summary>
     public byte[]? Read() => File.Exists(FilePath) ? File.ReadAllBytes(FilePath) : null;
 
+    public void Delete()
+    {
+        if (File.Exists(FilePath))
+        {
+            File.Delete(FilePath);
+        }
+    }
+
     /// <summary>Replaces the copy in one step, so that a crash leaves the old or the new version.</summary>
     public void Write(ReadOnlySpan<byte> json)
     {

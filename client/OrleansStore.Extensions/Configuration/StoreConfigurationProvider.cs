@@ -37,13 +37,14 @@ internal sealed class StoreConfigurationProvider : JsonStreamConfigurationProvid
         {
             RefreshAsync().GetAwaiter().GetResult();
         }
-        catch (Exception error) when (IsTolerable(error))
+        catch (Exception error) when (_loaded is not null && IsTolerable(error))
         {
-            if (_loaded is not null)
-            {
-                Report("was not reloaded, so the settings stay as they are", error);
-            }
-            else if (!TryLoadCopy(error))
+            Report("was not reloaded, so the settings stay as they are", error);
+        }
+        catch (Exception error) when (_loaded is null)
+        {
+            // The copy stands in only for a store that cannot be reached. It must not hide a deleted record, an invalid one or a refused credential.
+            if (error is not StoreException { IsTransient: true } || !TryLoadCopy(error))
             {
                 Dispose();
                 throw;
@@ -67,7 +68,6 @@ internal sealed class StoreConfigurationProvider : JsonStreamConfigurationProvid
 
     public override string ToString() => $"OrleansStore record '{_source.Key}'";
 
-    // A refused credential or a wrong keyspace is a mistake in the deployment, which an old copy must not hide.
     private static bool IsTolerable(Exception error) =>
         error is InvalidDataException or StoreException { IsTransient: true } or StoreException { Code: ErrorCode.NotFound };
 
@@ -129,16 +129,23 @@ internal sealed class StoreConfigurationProvider : JsonStreamConfigurationProvid
         await _gate.WaitAsync(_stop.Token).ConfigureAwait(false);
         try
         {
-            var json = await _store.GetAsync(_source.Key, options: null, _stop.Token).ConfigureAwait(false) is { } item ? item.Value.ToArray()
-                : _source.Options.Optional ? NoSettings
-                : throw new StoreException(ErrorCode.NotFound, $"There is no record '{_source.Key}'. Create it with `ostore edit`, or make it Optional.");
-            if (_loaded is not null && json.AsSpan().SequenceEqual(_loaded))
+            var item = await _store.GetAsync(_source.Key, options: null, _stop.Token).ConfigureAwait(false);
+            if (item is null && !_source.Options.Optional)
+            {
+                // Otherwise the next outage would bring the deleted settings back. The same version is copied again if the record returns.
+                ChangeCopy(static copy => copy.Delete());
+                _loaded = _loaded is null ? null : [];
+                throw new StoreException(ErrorCode.NotFound, $"There is no record '{_source.Key}'. Create it with `ostore edit`, or make it Optional.");
+            }
+
+            var json = item?.Value.ToArray() ?? NoSettings;
+            if (_loaded is [_, ..] && json.AsSpan().SequenceEqual(_loaded))
             {
                 return false;
             }
 
             Parse(json, $"Record '{_source.Key}'");
-            SaveCopy(json);
+            ChangeCopy(copy => copy.Write(json));
             return true;
         }
         finally
@@ -160,15 +167,18 @@ internal sealed class StoreConfigurationProvider : JsonStreamConfigurationProvid
         }
     }
 
-    private void SaveCopy(byte[] json)
+    private void ChangeCopy(Action<LastGoodCopy> change)
     {
         try
         {
-            _copy?.Write(json);
+            if (_copy is not null)
+            {
+                change(_copy);
+            }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Report($"was loaded, but not copied to {_copy!.FilePath}", error);
+            Report($"has changed, but its copy in {_copy!.FilePath} was not updated", error);
         }
     }
 
