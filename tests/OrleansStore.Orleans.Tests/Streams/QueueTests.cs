@@ -137,6 +137,26 @@ public sealed class QueueTests(StoreSilo silo)
     }
 
     [Fact]
+    public async Task Trim_KeepsTheEventsThatAnotherServiceHasNotDelivered()
+    {
+        var (writer, log) = (new QueueWriter(Queues(), 0, _clock), new QueueLog(Queues(), 0));
+        foreach (var payload in (int[])[1, 2])
+        {
+            await writer.AppendAsync([NewAppend(payload)]);
+            _clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        var events = (await log.ReadAsync(0, default)).Events;
+        await log.WriteCheckpointAsync("stopped", events[0].Number, default);
+        await log.TrimAsync(events[1].Number, default);
+        Assert.Equal([2], await ReadAsync());
+
+        await log.WriteCheckpointAsync("stopped", events[1].Number, default);
+        await log.TrimAsync(events[1].Number, default);
+        Assert.Empty(await ReadAsync());
+    }
+
+    [Fact]
     public async Task AnotherQueueCount_AndADamagedBatch_AreRefused()
     {
         await new QueueWriter(Queues(), 0, _clock).AppendAsync([NewAppend(1)]);

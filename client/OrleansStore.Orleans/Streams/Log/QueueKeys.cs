@@ -10,6 +10,8 @@ internal sealed class QueueKeys(string prefix)
 
     public StoreKey Batches { get; } = StoreKey.FromText($"{prefix}events/");
 
+    public StoreKey Checkpoints { get; } = StoreKey.FromText($"{prefix}checkpoints/");
+
     /// <summary>The lowest number of an event that is stored at a time: the microseconds since 1970.</summary>
     public static long NumberAt(DateTimeOffset time) => (time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
 

@@ -85,12 +85,18 @@ internal sealed class QueueLog(QueueSet queues, int queue)
         }
     }
 
-    /// <summary>Deletes the batches up to a number, which must not be above the head.</summary>
+    /// <summary>Deletes the batches up to a number, which must not be above the head. It keeps those that a service has not delivered yet.</summary>
     public async Task TrimAsync(long last, CancellationToken cancellationToken)
     {
         while (_oldest <= last)
         {
             var (batches, isLast) = await ListAsync(new ScanOptions { PageSize = PageBatches, IncludeValues = false }, cancellationToken);
+            if (batches.Exists(batch => batch.ValueBytes > 0 && _keys.NumberOf(batch.Key) <= last))
+            {
+                last = await _store.ScanAsync(_keys.Checkpoints, cancellationToken: cancellationToken).Select(NumberRecord.Read).Append(last)
+                    .MinAsync(cancellationToken: cancellationToken);
+            }
+
             var expired = batches.FindLastIndex(batch => _keys.NumberOf(batch.Key) <= last);
 
             // These are two transactions, because a full store accepts one that only deletes.

@@ -76,7 +76,7 @@ internal sealed partial class QueueReceiver(
     [LoggerMessage(10, LogLevel.Warning, "The receiver of stream queue {Queue} could not {Action}. It keeps trying.")]
     private static partial void LogFailed(ILogger logger, Exception error, QueueLog queue, string action);
 
-    [LoggerMessage(11, LogLevel.Error, "The events {First} to {Last} of stream queue {Queue} expired before this cluster's checkpoint. Increase Retention.")]
+    [LoggerMessage(11, LogLevel.Error, "The events {First} to {Last} of stream queue {Queue} expired before this service had a checkpoint.")]
     private static partial void LogExpired(ILogger logger, long first, long last, QueueLog queue);
 
     [LoggerMessage(12, LogLevel.Debug, "The watch of stream queue {Queue} fell behind the store's history. The receiver reads the records instead.")]
