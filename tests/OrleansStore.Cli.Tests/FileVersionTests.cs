@@ -132,7 +132,7 @@ public sealed class FileVersionTests(ReplicatedStoreFixture real) : IDisposable,
     }
 
     [Fact]
-    public async Task Undelete_RemovesTheMarkers_IfCopiesWouldExceedTheQuota()
+    public async Task Undelete_RemovesTheMarkersOnlyOnRequest_IfCopiesWouldExceedTheQuota()
     {
         var name = $"k{Guid.NewGuid():N}";
         await _store.CreateKeyspaceAsync(name, new() { Buckets = 1, Policy = new() { QuotaFileBytes = 5000 } });
@@ -144,9 +144,11 @@ public sealed class FileVersionTests(ReplicatedStoreFixture real) : IDisposable,
             await files.DeleteAsync(path);
         }
 
-        var result = await RunAsync("undelete", "-r", "docs/", "--keyspace", name);
+        var refused = await _ostore.RunAsync("file", "undelete", "-r", "docs/", "--keyspace", name);
+        Assert.Contains("--remove-markers", refused.Errors);
+        Assert.Null(await files.GetInfoAsync(paths[0]));
 
-        Assert.Contains("the delete markers are removed instead", result.Errors);
+        await RunAsync("undelete", "-r", "docs/", "--keyspace", name, "--remove-markers");
         Assert.Equal(paths, await files.ListAsync("docs/", new() { ListsVersions = true }).Select(entry => entry.Path).Where(paths.Contains).ToArrayAsync());
     }
 

@@ -57,5 +57,9 @@ public sealed class LockTests(StoreFixture real) : IClassFixture<StoreFixture>
         (await _ostore.RunAsync("elect", _name, "--value", "me", "--timeout", "60s", "--", "sh", "-c", "exit 3")).Ends(ExitCode.NotFound);
     }
 
+    [Fact]
+    public async Task OptionBehindTheCommand_IsRefused_WithoutTwoDashes() =>
+        Assert.Contains("could belong to the command", (await _ostore.RunAsync("lock", _name, "true", "--keyspace", "default")).Ends(ExitCode.Usage).Errors);
+
     private Task<CliResult> LockAsync(params string[] command) => _ostore.RunAsync(["lock", _name, "--wait", "0s", "--timeout", "60s", "--", .. command]);
 }

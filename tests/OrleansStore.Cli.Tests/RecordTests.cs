@@ -39,16 +39,21 @@ public sealed class RecordTests(ReplicatedStoreFixture real) : IClassFixture<Rep
     }
 
     [Fact]
-    public async Task Put_TakesAFileBehindAnAt_AndElseTheText()
+    public async Task Put_TakesAFileBehindAnAt_AndTextBehindTwoDashes()
     {
         using var folder = new TestFolder();
         var path = Path.Combine(folder.Path, "value");
         await File.WriteAllTextAsync(path, "of a file");
 
-        Assert.Contains(path, (await _ostore.RunAsync("put", "bytes/at", "@" + path)).Ends(ExitCode.Ok).Errors);
+        (await _ostore.RunAsync("put", "bytes/at", "@" + path)).Ends(ExitCode.Ok);
+        Assert.Contains("put -- before the key", (await _ostore.RunAsync("put", "bytes/at", "@alice")).Ends(ExitCode.Usage).Errors);
         Assert.Equal("of a file", (await _ostore.RunAsync("get", "bytes/at")).Output);
-        (await _ostore.RunAsync("put", "bytes/at", "@alice")).Ends(ExitCode.Ok);
-        Assert.Equal("@alice", (await _ostore.RunAsync("get", "bytes/at")).Output);
+
+        foreach (var text in (string[])["@" + path, "@alice", "-"])
+        {
+            (await _ostore.RunAsync("put", "--", "bytes/at", text)).Ends(ExitCode.Ok);
+            Assert.Equal(text, (await _ostore.RunAsync("get", "bytes/at")).Output);
+        }
     }
 
     [Fact]

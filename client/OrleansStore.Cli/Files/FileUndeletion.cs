@@ -88,11 +88,12 @@ internal sealed class FileUndeletion(FileArguments shared)
             throw new UsageException("--since needs a directory with versioning, because only delete markers have the time of a deletion.");
         }
 
-        var removesMarkers = arguments.GetValue(_removeMarkers) ? 1 : 0;
+        var removesMarkers = arguments.GetValue(_removeMarkers);
         var run = new DirectoryRun(session, directory, "restored") { IsDryRun = arguments.GetValue(_dryRun) };
-        if (removesMarkers == 0 && !run.IsDryRun && !await HasQuotaForCopiesAsync(session, directory, since, cancellationToken))
+        if (!removesMarkers && !run.IsDryRun && !await HasQuotaForCopiesAsync(session, directory, since, cancellationToken))
         {
-            StopCopying();
+            throw new StoreException(
+                ErrorCode.QuotaExceeded, "Copies of the files would exceed the quota, so nothing was restored. Raise the quota, or pass --remove-markers.");
         }
 
         // The failure of one file does not cancel the writes of the others, so that the reported count is right.
@@ -102,35 +103,13 @@ internal sealed class FileUndeletion(FileArguments shared)
             (file, _) => run.WriteAsync(file, () => RestoreAsync(file)),
             cancellationToken);
 
-        async ValueTask<FileWriteResult> RestoreAsync(StoreFileInfo file)
-        {
-            if (file.Versioning is not null && Volatile.Read(ref removesMarkers) == 0)
-            {
-                try
-                {
-                    // A file that is named by its version is copied, so its delete marker stays.
-                    var version = new FileUndeleteOptions { Revision = file.Revision, Condition = WriteCondition.NotExists };
-                    return await session.Store.Files.UndeleteAsync(file.Path, version, cancellationToken);
-                }
-                catch (StoreException e) when (e.Code is ErrorCode.QuotaExceeded or ErrorCode.DiskFull or ErrorCode.MemoryFull)
-                {
-                    StopCopying();
-                }
-            }
-
-            return await session.Store.Files.UndeleteAsync(file.Path, options: null, cancellationToken);
-        }
-
-        void StopCopying()
-        {
-            if (Interlocked.Exchange(ref removesMarkers, 1) == 0)
-            {
-                session.Notify("ostore: There is no space for copies, so the delete markers are removed instead. `rewind` will miss those deletions.");
-            }
-        }
+        // A file that is named by its version is copied, so its delete marker stays.
+        ValueTask<FileWriteResult> RestoreAsync(StoreFileInfo file) => session.Store.Files.UndeleteAsync(
+            file.Path, file.Versioning is null || removesMarkers ? null : new() { Revision = file.Revision, Condition = WriteCondition.NotExists },
+            cancellationToken);
     }
 
-    // Copying until the store refuses would restore all files too, but it would leave no quota for the application.
+    // Copying until the store refuses would restore only some files, and leave no quota for the application.
     private static async Task<bool> HasQuotaForCopiesAsync(CliSession session, string directory, DateTimeOffset? since, CancellationToken cancellationToken) =>
         await FileQuota.FindFreeBytesAsync(session, onUnknown: null, cancellationToken) is not { } free
         || await ListDeletedAsync(session, directory, since, new DirectoryRun(session, directory, "counted"), cancellationToken)

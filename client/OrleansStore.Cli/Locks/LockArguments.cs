@@ -67,7 +67,7 @@ internal sealed class LockArguments
             return null;
         }
 
-        CheckSeparation(session, arguments, program);
+        CheckSeparation(arguments, program);
         var bytes = session.Host.RawArguments is { } raw && CountPassedThrough(arguments) > 0
             ? raw.TakeLast(words.Count)
             : words.Select(static word => Encoding.UTF8.GetBytes(word.Value));
@@ -75,19 +75,14 @@ internal sealed class LockArguments
     }
 
     // Without a leading --, the parser removes the options of ostore from the command: "head -n 5" would take the lock in namespace 5.
-    private static void CheckSeparation(CliSession session, ParseResult arguments, Token program)
+    private static void CheckSeparation(ParseResult arguments, Token program)
     {
-        var taken = arguments.Tokens.SkipWhile(token => !ReferenceEquals(token, program)).Where(static token => token.Type != TokenType.Argument);
-        foreach (var token in taken)
+        var taken = arguments.Tokens.SkipWhile(each => !ReferenceEquals(each, program)).Where(static each => each.Type != TokenType.Argument);
+        if (taken.FirstOrDefault() is { } token)
         {
-            if (token.Value is not ['-', '-', _, ..])
-            {
-                throw new UsageException(
-                    $"'{token.Value}' follows '{program.Value}', so it could belong to the command or to ostore. "
-                    + "Write the lock's name and options first, then --, and then the command.");
-            }
-
-            session.Notify($"ostore: {token.Value} was read as an option of ostore. To pass it to '{program.Value}', write -- before the command.");
+            throw new UsageException(
+                $"'{token.Value}' follows '{program.Value}', so it could belong to the command or to ostore. "
+                + "Write the lock's name and options first, then --, and then the command.");
         }
     }
 }

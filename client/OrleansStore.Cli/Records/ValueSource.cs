@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text;
 using OrleansStore.Cli.Inputs;
 using OrleansStore.Cli.Options;
@@ -11,7 +12,7 @@ internal sealed class ValueSource
 {
     private readonly Argument<string?> _value = new("value")
     {
-        Description = "The value as UTF-8 text, - to read standard input, or @PATH to read an existing file. If omitted, it is read from a pipe.",
+        Description = "The value as UTF-8 text, - to read standard input, or @PATH to read a file. After --, it is always text. Default: a pipe.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -25,17 +26,15 @@ internal sealed class ValueSource
     public async Task<ReadOnlyMemory<byte>> ReadAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (text, path) = (arguments.GetValue(_value), arguments.GetValue(_file));
-        if (text is ['@', .. { Length: > 0 } named] && path is null && File.Exists(named))
-        {
-            session.Notify($"ostore: The value is read from {named}.");
-            (text, path) = (null, named);
-        }
-
+        var isText = IsAfterDoubleDash(arguments);
         return (text, path) switch
         {
             (not null, not null) => throw new UsageException("The value is given twice, after the key and in --file. Give only one."),
             (null, not null) => await ReadFileAsync(path),
-            (InputFile.Standard, null) => await ReadFileAsync(InputFile.Standard),
+            (InputFile.Standard, null) when !isText => await ReadFileAsync(InputFile.Standard),
+            (['@', _, ..], null) when !isText => File.Exists(text[1..])
+                ? await ReadFileAsync(text[1..])
+                : throw new UsageException($"There is no file '{text[1..]}'. To store a text that begins with @, put -- before the key."),
             (not null, null) => Encoding.UTF8.GetBytes(text),
 
             // Jobs without a terminal often have an empty standard input, which counts as a missing value. To read an empty value from it, pass -.
@@ -45,4 +44,7 @@ internal sealed class ValueSource
 
         Task<ReadOnlyMemory<byte>> ReadFileAsync(string file) => InputFile.ReadAsync(session, file, StoreLimits.MaxValueBytes, "value", cancellationToken);
     }
+
+    // The value is the last argument, so it follows -- if anything does.
+    private static bool IsAfterDoubleDash(ParseResult arguments) => arguments.Tokens.SkipLast(1).Any(static token => token.Type == TokenType.DoubleDash);
 }
