@@ -3,39 +3,26 @@ using static OrleansStore.Client.Arguments;
 
 namespace OrleansStore.Client;
 
-/// <summary>Checks many writes at once: <c>await store.PutManyAsync(puts).ThrowIfNotApplied()</c>.</summary>
+/// <summary>Checks the conditions of many writes at once: <c>await store.PutManyAsync(puts, onlyIfAbsent).ThrowIfNotApplied()</c>.</summary>
 public static class BatchOutcomeExtensions
 {
-    /// <summary>Returns the outcomes if all writes were applied, and throws otherwise.</summary>
-    /// <exception cref="StoreException">
-    /// The failure of the first write with an unknown outcome, or else of the first that failed. The other writes may have been applied.
-    /// </exception>
-    public static ImmutableArray<WriteOutcome.Applied> ThrowIfNotApplied(this IEnumerable<PutResult> results)
+    /// <summary>Returns the outcomes if all writes were applied, and throws if a condition failed.</summary>
+    /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/>. The other writes may have been applied.</exception>
+    public static ImmutableArray<WriteOutcome.Applied> ThrowIfNotApplied(this IEnumerable<WriteOutcome> outcomes)
     {
-        var all = NotNull(results).ToList();
-        var failed = all.FindAll(static result => result.Outcome is not WriteOutcome.Applied);
-        if (failed.Count == 0)
-        {
-            return [.. all.Select(static result => result.ThrowIfNotApplied())];
-        }
-
-        // Only the code of an unknown outcome tells the caller not to repeat the writes.
-        var first = failed.Find(static result => result.Outcome is WriteOutcome.Unknown) ?? failed[0];
-        var (error, key) = first.Error is { } refusal ? (refusal, $" for key '{first.Key}'") : (first.Outcome!.ToException(), "");
-        throw new StoreException(
-            error.Code, $"{all.Count - failed.Count} of {all.Count} writes are known to be applied. Write {all.IndexOf(first)}{key} is not: {error.Message}",
-            error.IsTransient, error);
+        var all = NotNull(outcomes).ToList();
+        ImmutableArray<WriteOutcome.Applied> applied = [.. all.OfType<WriteOutcome.Applied>()];
+        return all.OfType<WriteOutcome.PreconditionFailed>().FirstOrDefault() is not { } first ? applied : throw new StoreException(
+            ErrorCode.PreconditionFailed,
+            $"{applied.Length} of {all.Count} writes are applied. Write {all.FindIndex(static each => each is not WriteOutcome.Applied)} is not: "
+            + first.ToException().Message);
     }
 
-    /// <inheritdoc cref="ThrowIfNotApplied(IEnumerable{PutResult})"/>
-    public static ImmutableArray<WriteOutcome.Applied> ThrowIfNotApplied(this IEnumerable<WriteOutcome> outcomes) =>
-        NotNull(outcomes).Select(static outcome => new PutResult(outcome)).ThrowIfNotApplied();
-
-    /// <inheritdoc cref="ThrowIfNotApplied(IEnumerable{PutResult})"/>
-    public static async ValueTask<ImmutableArray<WriteOutcome.Applied>> ThrowIfNotApplied(this ValueTask<ImmutableArray<PutResult>> puts) =>
+    /// <inheritdoc cref="ThrowIfNotApplied(IEnumerable{WriteOutcome})"/>
+    public static async ValueTask<ImmutableArray<WriteOutcome.Applied>> ThrowIfNotApplied(this ValueTask<ImmutableArray<WriteOutcome>> puts) =>
         (await puts.ConfigureAwait(false)).ThrowIfNotApplied();
 
-    /// <inheritdoc cref="ThrowIfNotApplied(IEnumerable{PutResult})"/>
+    /// <inheritdoc cref="ThrowIfNotApplied(IEnumerable{WriteOutcome})"/>
     public static async Task<ImmutableArray<WriteOutcome.Applied>> ThrowIfNotApplied(this Task<WriteOutcome[]> writes) =>
         (await NotNull(writes).ConfigureAwait(false)).ThrowIfNotApplied();
 }

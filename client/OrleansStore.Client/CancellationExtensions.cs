@@ -53,7 +53,7 @@ public static class CancellationExtensions
         NotNull(store).DeleteAsync(key, condition, options: null, cancellationToken);
 
     /// <inheritdoc cref="IStore{T}.UpdateAsync"/>
-    public static ValueTask<UpdateOutcome<T>> UpdateAsync<T>(
+    public static ValueTask<StoreItem<T>?> UpdateAsync<T>(
         this IStore<T> store, StoreKey key, Func<StoreItem<T>?, Change<T>> change, CancellationToken cancellationToken) =>
         NotNull(store).UpdateAsync(key, change, options: null, cancellationToken);
 

@@ -171,7 +171,7 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
         _transport.ExecuteAsync(new Request.GetOutcome(key, requestId, options), cancellationToken);
 
     /// <summary>
-    /// Closes the connections. Calls in progress stop retrying, and a write with an unanswered attempt returns <see cref="WriteOutcome.Unknown"/>. On a view
+    /// Closes the connections. Calls in progress stop retrying, and a write with an unanswered attempt throws <see cref="OutcomeUnknownException"/>. On a view
     /// returned by <see cref="InKeyspace"/>, this method does nothing.
     /// </summary>
     public void Dispose()

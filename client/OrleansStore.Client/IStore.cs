@@ -9,7 +9,7 @@ namespace OrleansStore.Client;
 /// <para>Cancellation stops the wait with <see cref="OperationCanceledException"/>. It does not undo a write in flight, which may still take effect. To find
 /// out whether it did, give the write an id (<see cref="WriteOptions.IdempotencyKey"/>) and call <see cref="GetOutcomeAsync"/>.</para>
 /// <para>Failures throw <see cref="StoreException"/>. If <see cref="StoreException.IsTransient"/> is true, the same call may succeed later. A write that throws
-/// this exception was not applied. A write with an unknown outcome does not throw; it returns <see cref="WriteOutcome.Unknown"/>.</para>
+/// was not applied, unless the code is <see cref="ErrorCode.OutcomeUnknown"/>. A write that returns was applied, unless the caller's condition failed.</para>
 /// <para>Keys, values and transactions are not copied. Do not modify their bytes until the call completes, and never after a cancelled write.</para>
 /// </remarks>
 public interface IStore
@@ -32,6 +32,7 @@ public interface IStore
     /// buckets has no revision, because each bucket counts its own.
     /// </returns>
     /// <exception cref="ArgumentException">This client's transport cannot express part of the transaction.</exception>
+    /// <exception cref="OutcomeUnknownException">The write was sent, and no response arrived before the deadline.</exception>
     /// <exception cref="StoreException">
     /// No attempt of this call changed anything: the store was unavailable until the deadline, or refused the write. The code is
     /// <see cref="ErrorCode.CrossBucket"/> if a range spans several buckets. With a caller-supplied
@@ -71,8 +72,8 @@ public interface IStore
     /// <summary>Determines the final outcome of a write. If the write has not been applied yet, this call ensures that it never will be.</summary>
     /// <param name="key">A key of the write.</param>
     /// <param name="requestId">
-    /// The id from <see cref="WriteOutcome.Unknown"/>, or <see cref="RequestId.ForKey"/> of the caller's idempotency key. For other writes, whose results were
-    /// already returned, the store may report <see cref="OutcomeStatus.Expired"/>.
+    /// The id from <see cref="OutcomeUnknownException"/>, or <see cref="RequestId.ForKey"/> of the caller's idempotency key. For other writes, whose results
+    /// were already returned, the store may report <see cref="OutcomeStatus.Expired"/>.
     /// </param>
     /// <param name="options">
     /// The time at which a write with a caller-supplied id was first sent, and the timeout; null for an unknown time and the default timeout.

@@ -46,11 +46,15 @@ public interface IStore<T>
     /// The timeout of the whole update, which applies once more to settling a write with an unknown outcome; null for the default timeout on each call.
     /// </param>
     /// <param name="cancellationToken">Stops waiting for the result. A write in flight may still take effect.</param>
-    /// <returns>The outcome. A write with an unknown outcome is settled before another round begins, so the change takes effect at most once.</returns>
+    /// <returns>
+    /// The record after the update, or null if there is none. If the update started a new time to live, read the record to learn when it expires. A write with
+    /// an unknown outcome is settled before another round begins, so the change takes effect at most once.
+    /// </returns>
+    /// <exception cref="OutcomeUnknownException">The last write could not be settled in time. No earlier write of this update took effect.</exception>
     /// <exception cref="StoreException">
-    /// As for <see cref="IStore.CommitAsync"/>; nothing changed. The transient <see cref="ErrorCode.Throttled"/> means that each of
-    /// <see cref="UpdateOutcome{T}.MaxRounds"/> rounds conflicted with another writer.
+    /// As for <see cref="IStore.CommitAsync"/>; nothing changed. The transient <see cref="ErrorCode.Throttled"/> means that each of 100 rounds conflicted with
+    /// another writer.
     /// </exception>
-    ValueTask<UpdateOutcome<T>> UpdateAsync(
+    ValueTask<StoreItem<T>?> UpdateAsync(
         StoreKey key, Func<StoreItem<T>?, Change<T>> change, CallOptions? options = null, CancellationToken cancellationToken = default);
 }

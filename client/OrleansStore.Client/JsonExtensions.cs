@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Typed;
 using static OrleansStore.Client.Arguments;
 
@@ -15,12 +14,8 @@ public static class JsonExtensions
     /// <param name="options">The options; null for those of the client.</param>
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
-    public static JsonTypeInfo<T> GetJsonTypeInfo<T>(this IStore store, JsonSerializerOptions? options = null)
-    {
-        options ??= ClientSettings.Of(NotNull(store)).Json ?? DefaultJson.Options;
-        options.MakeReadOnly(populateMissingResolver: true);
-        return (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
-    }
+    public static JsonTypeInfo<T> GetJsonTypeInfo<T>(this IStore store, JsonSerializerOptions? options = null) =>
+        JsonValueSerializer<T>.ByReflection(options, NotNull(store)).Contract;
 
     /// <summary>Returns the serializer that typed records use for a contract.</summary>
     public static IValueSerializer<T> ToValueSerializer<T>(this JsonTypeInfo<T> typeInfo) => new JsonValueSerializer<T>(typeInfo);

@@ -24,18 +24,18 @@ internal static class LockWithdrawal
     /// <summary>Handles a lock request whose outcome is unknown. In the background, it settles the outcome and releases a lock that was granted.</summary>
     /// <param name="store">The store that sent the request.</param>
     /// <param name="name">The name of the lock.</param>
-    /// <param name="outcome">The unknown outcome.</param>
+    /// <param name="unknown">The unknown outcome.</param>
     /// <param name="findPlace">Returns the queue entry of a request that was applied at a revision.</param>
     /// <returns>The exception for the caller.</returns>
-    public static StoreException Abandon(IStore store, StoreKey name, WriteOutcome outcome, Func<Revision, Task<LockPlace?>> findPlace)
+    public static StoreException Abandon(IStore store, StoreKey name, OutcomeUnknownException unknown, Func<Revision, Task<LockPlace?>> findPlace)
     {
         _ = ReleaseAsync(LockExtensions.SourceOf(store), SettleAsync());
-        return outcome.ToExpiringFailure("lock");
+        return unknown.ToExpiringFailure("lock");
 
         async Task<LockPlace?> SettleAsync()
         {
             var options = new OutcomeOptions { Timeout = CallOptions.MaxTimeout };
-            var settled = await store.GetOutcomeAsync(name, outcome.RequestId, options).ConfigureAwait(false);
+            var settled = await store.GetOutcomeAsync(name, unknown.RequestId, options).ConfigureAwait(false);
             return settled is { Status: OutcomeStatus.Applied, Result: { } result } ? await findPlace(result.Revision).ConfigureAwait(false) : null;
         }
     }

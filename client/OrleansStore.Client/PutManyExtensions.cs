@@ -15,16 +15,27 @@ public static class PutManyExtensions
 
     /// <summary>Puts many records, each at most once. Over HTTP, up to 128 puts of a bucket share one log entry.</summary>
     /// <remarks>
-    /// The call is not atomic, and the puts have no order. A put that is refused does not affect the others. If the store itself fails, the puts that were not
-    /// sent yet get an error. Settle an unknown outcome with <see cref="IStore.GetOutcomeAsync"/> and the key of its put.
+    /// The call is not atomic, and the puts have no order. A put that is refused does not stop the others. If the store itself fails, the remaining puts are
+    /// not sent.
     /// </remarks>
     /// <param name="store">The store.</param>
     /// <param name="puts">At most <see cref="MaxPuts"/> puts of different keys. Their values are not copied, so do not modify them during the call.</param>
     /// <param name="options">The condition and the timeout; null for the defaults.</param>
     /// <param name="cancellationToken">Cancels the call. Any of the puts may still take effect.</param>
-    /// <returns>One result for each put, in their order. <c>ThrowIfNotApplied()</c> checks them all.</returns>
+    /// <returns>One outcome for each put, in their order. All are applied, unless <see cref="PutManyOptions.OnlyIfAbsent"/> is set.</returns>
+    /// <exception cref="PutManyException">A put was refused or not sent, or its outcome is unknown. The exception has the result of each put.</exception>
     /// <exception cref="ArgumentException">There are too many operations, a key appears twice, or an operation is not a put or names a keyspace.</exception>
-    public static async ValueTask<ImmutableArray<PutResult>> PutManyAsync(
+    public static async ValueTask<ImmutableArray<WriteOutcome>> PutManyAsync(
+        this IStore store, IEnumerable<Operation> puts, PutManyOptions? options = null, CancellationToken cancellationToken = default) =>
+        PutManyException.OutcomesOf(await store.TryPutManyAsync(puts, options, cancellationToken).ConfigureAwait(false));
+
+    /// <inheritdoc cref="PutManyAsync(IStore, IEnumerable{Operation}, PutManyOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<ImmutableArray<WriteOutcome>> PutManyAsync(this IStore store, IEnumerable<Operation> puts, CancellationToken cancellationToken) =>
+        store.PutManyAsync(puts, options: null, cancellationToken);
+
+    /// <summary>Puts many records, and returns the failure of a put as its result.</summary>
+    internal static async ValueTask<ImmutableArray<PutResult>> TryPutManyAsync(
         this IStore store, IEnumerable<Operation> puts, PutManyOptions? options = null, CancellationToken cancellationToken = default)
     {
         var request = new Request.PutBatch(Check(puts), options ?? new());
@@ -52,11 +63,6 @@ public static class PutManyExtensions
         })).ConfigureAwait(false);
         return [.. results.Select((result, index) => result!.WithKey(request.Puts[index].Key))];
     }
-
-    /// <inheritdoc cref="PutManyAsync(IStore, IEnumerable{Operation}, PutManyOptions?, CancellationToken)"/>
-    [OverloadResolutionPriority(-1)]
-    public static ValueTask<ImmutableArray<PutResult>> PutManyAsync(this IStore store, IEnumerable<Operation> puts, CancellationToken cancellationToken) =>
-        store.PutManyAsync(puts, options: null, cancellationToken);
 
     private static async ValueTask<PutResult> PutAsync(IStore store, Transaction put, WriteOptions options, CancellationToken cancellationToken)
     {

@@ -13,11 +13,11 @@ public sealed class PutResult
     /// <summary>The outcome; null if there is an <see cref="Error"/>. Several puts may share a request id and a revision.</summary>
     public WriteOutcome? Outcome { get; }
 
-    /// <summary>Why the put was refused or not sent; null if there is an <see cref="Outcome"/>. A put with an error had no effect.</summary>
+    /// <summary>The failure, or null. The put had no effect, unless this is an <see cref="OutcomeUnknownException"/>.</summary>
     public StoreException? Error { get; }
 
     /// <summary>Whether the store or the credential failed, so that further puts would probably fail too.</summary>
-    internal bool EndsBatch => Outcome is WriteOutcome.Unknown || (Error is not null && !IsOfOnePut(Error));
+    internal bool EndsBatch => Error is not null && !IsOfOnePut(Error);
 
     /// <summary>Returns the outcome of an applied put; throws for every other result.</summary>
     /// <exception cref="StoreException">The <see cref="Error"/>, or the exception of <see cref="WriteOutcome.ThrowIfNotApplied"/>.</exception>
@@ -27,10 +27,12 @@ public sealed class PutResult
     internal static bool IsOfOnePut(StoreException error) => error.Code
         is ErrorCode.BadRequest or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.Forbidden or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit;
 
-    internal PutResult WithKey(StoreKey key) => Outcome is null ? new(Error!) { Key = key } : new(Outcome.WithKey(key)) { Key = key };
+    internal PutResult WithKey(StoreKey key) => Outcome is null
+        ? new((Error as OutcomeUnknownException)?.WithKey(key) ?? Error!) { Key = key }
+        : new(Outcome.WithKey(key)) { Key = key };
 
     /// <summary>Returns the result of the puts that are not sent because this one has ended the batch.</summary>
-    internal PutResult ForUnsent() => new(Error is { } error
+    internal PutResult ForUnsent() => new(Error is { } error and not OutcomeUnknownException
         ? new StoreException(error.Code, $"The put was not sent, because another one failed. {error.Message}", error.IsTransient, error)
         : new StoreException(ErrorCode.Unavailable, "The put was not sent, because the store did not answer another one in time.", isTransient: true));
 }

@@ -107,7 +107,7 @@ public static class StoreExtensions
     /// <typeparam name="T">The type of the values.</typeparam>
     /// <param name="store">The store.</param>
     /// <param name="typeInfo">The type information from a source-generated context.</param>
-    public static IStore<T> As<T>(this IStore store, JsonTypeInfo<T> typeInfo) => store.As(new JsonValueSerializer<T>(typeInfo, store));
+    public static IStore<T> As<T>(this IStore store, JsonTypeInfo<T> typeInfo) => store.As(new JsonValueSerializer<T>(typeInfo));
 
     /// <summary>Returns a view of the store whose values are JSON, by reflection. Property names are read without regard to case.</summary>
     /// <remarks>Trimmed and ahead-of-time compiled programs use the overload with a <see cref="JsonTypeInfo{T}"/>.</remarks>

@@ -78,7 +78,7 @@ public static partial class TextKeyExtensions
 
     /// <inheritdoc cref="IStore{T}.UpdateAsync"/>
     [OverloadResolutionPriority(-1)]
-    public static ValueTask<UpdateOutcome<T>> UpdateAsync<T>(
+    public static ValueTask<StoreItem<T>?> UpdateAsync<T>(
         this IStore<T> store, string key, Func<StoreItem<T>?, Change<T>> change, CancellationToken cancellationToken) =>
         store.UpdateAsync(key, change, options: null, cancellationToken);
 

@@ -86,7 +86,7 @@ public static partial class TextKeyExtensions
         NotNull(store).DeleteAsync(StoreKey.FromText(key), condition, options, cancellationToken);
 
     /// <inheritdoc cref="IStore{T}.UpdateAsync"/>
-    public static ValueTask<UpdateOutcome<T>> UpdateAsync<T>(
+    public static ValueTask<StoreItem<T>?> UpdateAsync<T>(
         this IStore<T> store, string key, Func<StoreItem<T>?, Change<T>> change, CallOptions? options = null, CancellationToken cancellationToken = default) =>
         NotNull(store).UpdateAsync(StoreKey.FromText(key), change, options, cancellationToken);
 

@@ -69,7 +69,7 @@ public static class TransactionBuilderExtensions
 
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
     public static TransactionBuilder Put<T>(this TransactionBuilder builder, StoreKey key, T value, JsonTypeInfo<T> typeInfo, TimeSpan? timeToLive = null) =>
-        builder.Put(key, value, new JsonValueSerializer<T>(typeInfo, NotNull(builder).Store), timeToLive);
+        builder.Put(key, value, new JsonValueSerializer<T>(typeInfo), timeToLive);
 
     /// <summary>Adds a put of a value as JSON, written by reflection.</summary>
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
@@ -86,7 +86,7 @@ public static class TransactionBuilderExtensions
 
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>
     public static TransactionBuilder Put<T>(this TransactionBuilder builder, string key, T value, JsonTypeInfo<T> typeInfo, TimeSpan? timeToLive = null) =>
-        builder.Put(key, value, new JsonValueSerializer<T>(typeInfo, NotNull(builder).Store), timeToLive);
+        builder.Put(key, value, new JsonValueSerializer<T>(typeInfo), timeToLive);
 
     /// <summary>Adds a put of a value as JSON, written by reflection.</summary>
     /// <inheritdoc cref="Put{T}(TransactionBuilder, StoreKey, T, IValueSerializer{T}, TimeSpan?)"/>

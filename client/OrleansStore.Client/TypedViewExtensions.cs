@@ -15,7 +15,7 @@ public static class TypedViewExtensions
 
     /// <summary>Returns a view of the round with values read as JSON, with type information from a source-generated context.</summary>
     public static StoreTransaction<T> As<T>(this StoreTransaction transaction, JsonTypeInfo<T> typeInfo) =>
-        transaction.As(new JsonValueSerializer<T>(typeInfo, NotNull(transaction).Store));
+        transaction.As(new JsonValueSerializer<T>(typeInfo));
 
     /// <summary>Returns a view of the round with values read as JSON, by reflection.</summary>
     [RequiresUnreferencedCode(JsonReflection.Warning)]
@@ -42,7 +42,7 @@ public static class TypedViewExtensions
 
     /// <summary>Returns a view of the cache with values read as JSON, with type information from a source-generated context.</summary>
     public static NearCache<T> As<T>(this NearCache cache, JsonTypeInfo<T> typeInfo) =>
-        cache.As(new JsonValueSerializer<T>(typeInfo, NotNull(cache).Store));
+        cache.As(new JsonValueSerializer<T>(typeInfo));
 
     /// <summary>Returns a view of the cache with values read as JSON, by reflection.</summary>
     [RequiresUnreferencedCode(JsonReflection.Warning)]

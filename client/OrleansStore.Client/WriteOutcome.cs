@@ -2,11 +2,8 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client;
 
-/// <summary>The outcome of a write: exactly one of <see cref="Applied"/>, <see cref="PreconditionFailed"/> and <see cref="Unknown"/>.</summary>
-/// <remarks>
-/// The outcome is deliberately not a boolean. Use <see cref="Match{T}"/> to handle each case, or <see cref="ThrowIfNotApplied"/> if only an applied write is
-/// acceptable.
-/// </remarks>
+/// <summary>The outcome of a write: <see cref="Applied"/>, or <see cref="PreconditionFailed"/> if a condition that the caller gave did not hold.</summary>
+/// <remarks>A write without a condition is always applied when it returns. Every failure throws, and so does an unknown outcome.</remarks>
 public abstract record WriteOutcome
 {
     // Only the nested types derive from this one, so that a switch over them is complete.
@@ -19,30 +16,16 @@ public abstract record WriteOutcome
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="applied">The write took effect.</param>
     /// <param name="preconditionFailed">A guard failed. Nothing was changed.</param>
-    /// <param name="unknown">The write may or may not take effect.</param>
-    public T Match<T>(Func<Applied, T> applied, Func<PreconditionFailed, T> preconditionFailed, Func<Unknown, T> unknown)
+    public T Match<T>(Func<Applied, T> applied, Func<PreconditionFailed, T> preconditionFailed)
     {
         ArgumentNullException.ThrowIfNull(applied);
         ArgumentNullException.ThrowIfNull(preconditionFailed);
-        ArgumentNullException.ThrowIfNull(unknown);
-        return this switch
-        {
-            Applied outcome => applied(outcome),
-            PreconditionFailed outcome => preconditionFailed(outcome),
-            _ => unknown((Unknown)this),
-        };
+        return this is Applied outcome ? applied(outcome) : preconditionFailed((PreconditionFailed)this);
     }
 
-    /// <summary>Returns the outcome of an applied write; throws for every other outcome.</summary>
-    /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/> or <see cref="ErrorCode.OutcomeUnknown"/>.</exception>
-    public Applied ThrowIfNotApplied() => this as Applied ?? throw ToException();
-
-    /// <summary>Describes an outcome other than <see cref="Applied"/>.</summary>
-    internal StoreException ToException() => this is PreconditionFailed failed
-        ? new(ErrorCode.PreconditionFailed, $"{failed.Describe()}{Naming(failed.Key)}. Nothing was changed.")
-        : new(
-            ErrorCode.OutcomeUnknown, $"The write {RequestId}{Naming(((Unknown)this).Key)} may or may not take effect. Call GetOutcomeAsync.",
-            innerException: ((Unknown)this).Cause);
+    /// <summary>Returns the outcome of an applied write, and throws if its condition failed.</summary>
+    /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/>.</exception>
+    public Applied ThrowIfNotApplied() => this as Applied ?? throw ((PreconditionFailed)this).ToException();
 
     internal WriteOutcome WithKeyOf(Transaction transaction) => this switch
     {
@@ -52,16 +35,16 @@ public abstract record WriteOutcome
         PreconditionFailed { FailedStep: { } step } => WithKey(
             new[] { transaction.Operations, transaction.HasOtherwise ? transaction.Otherwise : [] }.Select(branch => branch.ElementAtOrDefault(step))
                 .Where(static each => each?.Kind == OperationKind.Increment).Select(static each => each!.Key).Distinct().ToList() is [var key] ? key : null),
-        Unknown => WithKey(transaction.Operations.FirstOrDefault()?.Key),
         _ => this,
     };
 
-    internal WriteOutcome WithKey(StoreKey? key) => this switch
-    {
-        PreconditionFailed failed => failed with { Key = key },
-        Unknown unknown => unknown with { Key = key },
-        _ => this,
-    };
+    /// <summary>Throws if an increment has failed although the caller gave no bounds, which are its condition.</summary>
+    internal WriteOutcome ThrowIfOverflowed(Transaction transaction) => this is PreconditionFailed { Reason: ErrorCode.OutOfRange } failed
+        && transaction.AllOperations.All(static step => step is { Min: long.MinValue, Max: long.MaxValue })
+            ? throw new StoreException(ErrorCode.OutOfRange, $"The increment{Naming(failed.Key)} would overflow 64 bits. Nothing was changed.")
+            : this;
+
+    internal WriteOutcome WithKey(StoreKey? key) => this is PreconditionFailed failed ? failed with { Key = key } : this;
 
     private static string Naming(StoreKey? key) =>
         key is not { } known ? "" : known.Namespace == NamespaceId.Files ? $" for file '{known.GetText()}'" : $" for key '{known}'";
@@ -147,42 +130,10 @@ public abstract record WriteOutcome
         /// <inheritdoc/>
         public override int GetHashCode() => base.GetHashCode();
 
-        internal string Describe() => Reason == ErrorCode.OutOfRange
+        internal StoreException ToException() => new(ErrorCode.PreconditionFailed, $"{Describe()}{Naming(Key)}. Nothing was changed.");
+
+        private string Describe() => Reason == ErrorCode.OutOfRange
             ? $"The increment{(FailedStep is { } step ? $" of step {step}" : "")} would leave its bounds"
             : FailedGuard is { } guard ? $"Condition {guard} of the write failed" : "A precondition of the write failed";
-    }
-
-    /// <summary>
-    /// The write was sent, but its outcome could not be determined before the deadline. It may have taken effect, may still do so, or may never do so.
-    /// </summary>
-    /// <remarks>
-    /// Call <see cref="IStore.GetOutcomeAsync"/> to settle the outcome. If the write has a caller-supplied id, you can instead send it again with
-    /// <see cref="WriteOptions.IdempotencyKey"/> set to <see cref="IdempotencyKey"/>. With a new id it would be a second write.
-    /// </remarks>
-    public sealed record Unknown : WriteOutcome
-    {
-        /// <summary>Creates the outcome.</summary>
-        /// <param name="requestId">The id of the write.</param>
-        /// <param name="cause">The failure of the last attempt; null if that attempt timed out.</param>
-        public Unknown(RequestId requestId, Exception? cause = null)
-            : base(requestId) => Cause = cause;
-
-        /// <summary>
-        /// The failure of the last attempt, for diagnostics; null if that attempt timed out. It does not indicate whether the write was applied. Even after a
-        /// transient failure, repeat the write only with the same id.
-        /// </summary>
-        public Exception? Cause { get; }
-
-        /// <summary>The idempotency key with which the write can be repeated; null if the caller set none.</summary>
-        public string? IdempotencyKey => RequestId.Key;
-
-        /// <summary>The first key of the write, for messages.</summary>
-        internal StoreKey? Key { get; init; }
-
-        /// <summary>Compares the request id and the cause.</summary>
-        public bool Equals(Unknown? other) => base.Equals(other) && Equals(Cause, other.Cause);
-
-        /// <inheritdoc/>
-        public override int GetHashCode() => base.GetHashCode();
     }
 }

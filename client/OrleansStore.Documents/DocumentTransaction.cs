@@ -1,8 +1,6 @@
 using System.Buffers;
-using System.Text.Json;
 using OrleansStore.Client;
 using OrleansStore.Documents.Maintenance;
-using OrleansStore.Documents.Records;
 
 namespace OrleansStore.Documents;
 
@@ -66,6 +64,7 @@ public sealed class DocumentTransaction<T>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The new document; null if there is none with this id.</returns>
     /// <exception cref="UniqueIndexException">Another document has the same value in a unique index.</exception>
+    /// <exception cref="NotSupportedException">The update has changed an element of a list that has members which the type lacks.</exception>
     public async ValueTask<T?> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
@@ -74,20 +73,8 @@ public sealed class DocumentTransaction<T>
             return null;
         }
 
-        var old = _collection.Read(item).Value;
-        var known = DocumentJson.TryParse(Serialize(old, item.Value.Span));
-        var document = change(old);
+        var document = change(_collection.Read(item).Value);
         var json = Serialize(document, item.Value.Span);
-        if ((DocumentJson.TryParse(item.Value), known, DocumentJson.TryParse(json)) is ({ } stored, { } before, { } after))
-        {
-            var buffer = new ArrayBufferWriter<byte>();
-            using (var writer = new Utf8JsonWriter(buffer))
-            {
-                DocumentJson.KeepUnknown(stored, before, after)!.WriteTo(writer);
-            }
-
-            json = buffer.WrittenMemory;
-        }
 
         // The condition fails only if another update of the same round overlaps with this one.
         await _writer.WriteAsync(id, json, expiry: null, WriteCondition.ValueIs(item.Value), cancellationToken).ConfigureAwait(false);

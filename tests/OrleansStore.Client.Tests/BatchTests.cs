@@ -25,7 +25,7 @@ public sealed class BatchTests(StoreFixture real) : IDisposable, IClassFixture<S
         Assert.Equal(
             keys.Select((key, i) => (key, $"{i}", results[i].ThrowIfNotApplied().Revision, "x/y", 7u, true)),
             items[..^1].Select(item => (item!.Key.GetText(), item.GetText(), item.Revision, item.ContentType, item.Flags, item.ExpiresAt is not null)));
-        Assert.Equal(OutcomeStatus.Applied, (await store.GetOutcomeAsync(keys[500], results[500].Outcome!.RequestId)).Status);
+        Assert.Equal(OutcomeStatus.Applied, (await store.GetOutcomeAsync(keys[500], results[500].RequestId)).Status);
     }
 
     [Fact]
@@ -41,9 +41,11 @@ public sealed class BatchTests(StoreFixture real) : IDisposable, IClassFixture<S
             Operation.Put(key.Key("large"), new byte[1_100_000]), Operation.Put(key.Key("b"), "new"),
         ];
 
-        var results = await _store.PutManyAsync(puts, new() { OnlyIfAbsent = true });
+        var failure = await Assert.ThrowsAsync<PutManyException>(async () => await _store.PutManyAsync(puts, new() { OnlyIfAbsent = true }));
 
-        Assert.Equal(["Applied", "PreconditionFailed", "LeaseEnded", "ValueTooLarge", "Applied"], results.Select(Describe));
+        Assert.Equal(ErrorCode.LeaseEnded, failure.Code);
+        Assert.StartsWith($"2 of 5 puts are known to be applied. Put 2 for key '{puts[2].Key}' is not", failure.Message);
+        Assert.Equal(["Applied", "PreconditionFailed", "LeaseEnded", "ValueTooLarge", "Applied"], failure.Results.Select(Describe));
         Assert.Equal(["new", "old", null, null, "new"], (await _store.GetManyAsync(puts.Select(put => put.Key))).Select(item => item?.GetText()));
     }
 
@@ -68,9 +70,10 @@ public sealed class BatchTests(StoreFixture real) : IDisposable, IClassFixture<S
         var fenced = _store.ProtectedBy(held.Token);
         await held.DisposeAsync();
 
-        var results = await fenced.Namespace("fenced").PutManyAsync([Operation.Put(_prefix + "a", "1"), Operation.Put(_prefix + "b", "1")]);
+        var failure = await Assert.ThrowsAsync<PutManyException>(
+            async () => await fenced.Namespace("fenced").PutManyAsync([Operation.Put(_prefix + "a", "1"), Operation.Put(_prefix + "b", "1")]));
 
-        Assert.Equal(["LockLost", "LockLost"], results.Select(Describe));
+        Assert.Equal(["LockLost", "LockLost"], failure.Results.Select(Describe));
     }
 
     [Fact]

@@ -28,11 +28,11 @@ public sealed class CallbackSchedulerTests(StoreFixture real) : IDisposable, ICl
     [Fact]
     public async Task Update_RunsEveryRoundOnTheCallersScheduler()
     {
-        await RunOnSchedulerAsync(async () => (await ((IStore)Conflicting()).Namespace("scheduled").AsJson<int>().UpdateAsync(_key, _ =>
+        await RunOnSchedulerAsync(async () => await ((IStore)Conflicting()).Namespace("scheduled").AsJson<int>().UpdateAsync(_key, _ =>
         {
             _seen.Add(TaskScheduler.Current);
             return 1;
-        })).ThrowIfUnknown());
+        }));
 
         Assert.Equal(Enumerable.Repeat(_scheduler, Rounds), _seen);
     }

@@ -45,8 +45,8 @@ public sealed class KeyspaceViewTests(StoreFixture real) : IAsyncLifetime, IClas
         var store = _store.InKeyspace(_keyspace);
         await store.PutAsync("old", "1", options: new() { TimeToLive = Timeout.InfiniteTimeSpan }).ThrowIfNotApplied();
 
-        (await store.AsJson<int>().UpdateAsync("old", _ => 2)).ThrowIfUnknown();
-        (await store.AsJson<int>().UpdateAsync("new", _ => 2)).ThrowIfUnknown();
+        await store.AsJson<int>().UpdateAsync("old", _ => 2);
+        await store.AsJson<int>().UpdateAsync("new", _ => 2);
         await _store.TransactAsync(async tx =>
         {
             await tx.In(_keyspace).UpdateAsync("old", "3");

@@ -38,11 +38,11 @@ public sealed class LostLockTests(StoreFixture real) : IClassFixture<StoreFixtur
         var (ticket, fault) = (new WriteTicket(RequestId.ForKey("once")), new StoreException(code, "refused"));
         if (isForAll)
         {
-            Assert.Same(fault, Assert.Throws<StoreException>(() => ticket.GiveUp(mayBeUnderWay: true, fault)));
+            Assert.Same(fault, ticket.GiveUp(mayBeUnderWay: true, fault));
         }
         else
         {
-            Assert.IsType<WriteOutcome.Unknown>(ticket.GiveUp(mayBeUnderWay: true, fault));
+            Assert.IsType<OutcomeUnknownException>(ticket.GiveUp(mayBeUnderWay: true, fault));
         }
     }
 }

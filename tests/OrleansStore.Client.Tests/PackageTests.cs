@@ -40,8 +40,7 @@ public sealed class PackageTests : IDisposable
         var file = Assert.Single(Directory.GetFiles(_folder.Path, "OrleansStore.Client.*.nupkg"));
         using var package = ZipFile.OpenRead(file);
         var names = package.Entries.Select(entry => entry.FullName).ToList();
-        string[] expected = ["README.md", "LICENSE", "lib/net10.0/OrleansStore.Client.dll", "lib/net10.0/OrleansStore.Client.xml",
-            "analyzers/dotnet/cs/OrleansStore.Client.Analyzers.dll"];
+        string[] expected = ["README.md", "LICENSE", "lib/net10.0/OrleansStore.Client.dll", "lib/net10.0/OrleansStore.Client.xml"];
         Assert.All(expected, name => Assert.Contains(name, names));
         using var stream = package.GetEntry("OrleansStore.Client.nuspec")!.Open();
         var metadata = XDocument.Load(stream).Root!.Elements().Single();
@@ -74,9 +73,6 @@ public sealed class PackageTests : IDisposable
             {
                 Console.WriteLine(e.Code);
             }
-
-            // The analyzer in the package warns of this.
-            async Task ForgetAsync() => await store.DeleteAsync(StoreKey.FromText("a"));
             """);
         await File.WriteAllTextAsync(Path.Combine(program, "program.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
@@ -94,7 +90,7 @@ public sealed class PackageTests : IDisposable
             </Project>
             """);
 
-        Assert.Contains("OSTORE001", await BuiltFiles.RunAsync(program, "build", "program.csproj"), StringComparison.Ordinal);
+        await BuiltFiles.RunAsync(program, "build", "program.csproj");
 
         Assert.Equal("Unavailable", (await BuiltFiles.RunAsync(program, "run", "--project", "program.csproj", "--no-build")).Trim());
     }

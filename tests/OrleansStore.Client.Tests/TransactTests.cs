@@ -114,7 +114,7 @@ public sealed class TransactTests(StoreFixture real) : IDisposable, IClassFixtur
     [Fact]
     public async Task Read_WithoutAnAnswer_IsNoUnknownOutcome()
     {
-        var faulty = new FaultyStore(_store) { OnCommit = static (_, _) => Task.FromResult<WriteOutcome?>(new WriteOutcome.Unknown(RequestId.ForKey("lost"))) };
+        var faulty = new FaultyStore(_store) { OnCommit = static (_, _) => throw new OutcomeUnknownException(RequestId.ForKey("lost")) };
 
         var failure = await Assert.ThrowsAsync<StoreException>(async () => await faulty.TransactAsync(tx => tx.ListAsync($"{{{_id}}}")));
 

@@ -1,6 +1,8 @@
+using System.Reflection;
+
 namespace OrleansStore.Client.Tests;
 
-/// <summary>Outcomes cannot be looked at without seeing the unknown one.</summary>
+/// <summary>The results and exceptions of writes.</summary>
 [Trait("Category", "Unit")]
 public sealed class WriteOutcomeTests
 {
@@ -8,49 +10,40 @@ public sealed class WriteOutcomeTests
 
     private static readonly WriteOutcome[] All =
     [
-        new WriteOutcome.Applied(Id, new Revision(3), 2, [OperationOutcome.Created]), new WriteOutcome.PreconditionFailed(Id, 1), new WriteOutcome.Unknown(Id),
+        new WriteOutcome.Applied(Id, new Revision(3), 2, [OperationOutcome.Created]), new WriteOutcome.PreconditionFailed(Id, 1),
     ];
 
     [Fact]
     public void Match_CallsTheFunctionOfWhatHappened() =>
-        Assert.Equal(["applied 3", "failed 1", "unknown id"],
-            All.Select(outcome => outcome.Match(a => $"applied {a.Revision}", f => $"failed {f.FailedGuard}", u => $"unknown {u.IdempotencyKey}")));
+        Assert.Equal(["applied 3", "failed 1"], All.Select(outcome => outcome.Match(a => $"applied {a.Revision}", f => $"failed {f.FailedGuard}")));
 
     [Fact]
     public void ThrowIfNotApplied_ThrowsWhateverElse()
     {
         Assert.Same(All[0], All[0].ThrowIfNotApplied());
         Assert.Equal(ErrorCode.PreconditionFailed, Assert.Throws<StoreException>(() => All[1].ThrowIfNotApplied()).Code);
-        Assert.Equal(ErrorCode.OutcomeUnknown, Assert.Throws<StoreException>(() => All[2].ThrowIfNotApplied()).Code);
     }
 
     // The cause may be transient, but a second write under another id would not be safe.
     [Fact]
-    public void ThrowIfNotApplied_KeepsTheCauseOfAnUnknownOutcome_AndIsNotTransient()
+    public void UnknownOutcome_KeepsItsCause_AndIsNotTransient()
     {
         var cause = new StoreException(ErrorCode.Unavailable, "gone", isTransient: true);
 
-        var thrown = Assert.Throws<StoreException>(() => new WriteOutcome.Unknown(Id, cause).ThrowIfNotApplied());
+        var thrown = new OutcomeUnknownException(Id, innerException: cause);
 
         Assert.Same(cause, thrown.InnerException);
         Assert.False(thrown.IsTransient);
     }
 
     [Fact]
-    public void Hierarchies_AreClosed()
+    public void Hierarchy_IsClosed()
     {
-        foreach (var type in new[] { typeof(WriteOutcome), typeof(UpdateOutcome<int>) })
-        {
-            var inside = type.GetNestedTypes();
+        Assert.Equal([true, true], typeof(WriteOutcome).GetNestedTypes().Select(static type => type.IsSealed));
 
-            Assert.Equal(3, inside.Length);
-            Assert.All(inside, candidate => Assert.True(candidate.IsSealed));
-
-            // The compiler gives records a protected copy constructor, which needs an instance to copy; the others are private.
-            Assert.All(type.GetConstructors(
-                System.Reflection.BindingFlags.Instance | System.Reflection.BindingFlags.NonPublic | System.Reflection.BindingFlags.Public), constructor =>
-                Assert.True(constructor.IsPrivate || constructor.GetParameters() is [{ ParameterType: var only }] && only == type));
-        }
+        // The compiler gives records a protected copy constructor, which needs an instance to copy; the others are private.
+        Assert.All(typeof(WriteOutcome).GetConstructors(BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public), static constructor =>
+            Assert.True(constructor.IsPrivate || constructor.GetParameters() is [{ ParameterType: var only }] && only == typeof(WriteOutcome)));
     }
 
     [Theory]

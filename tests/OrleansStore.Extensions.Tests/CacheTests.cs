@@ -101,17 +101,6 @@ public sealed class CacheTests : StoreTest
     }
 
     [Fact]
-    public async Task ExpiredEntry_IsAMiss_BeforeTheStoreRemovesIt()
-    {
-        await Cache.SetAsync("a", [1], Sliding);
-        var later = new FakeTimeProvider(Store.Clock.GetUtcNow().AddHours(12));
-
-        var cache = Services(Patient, services => services.AddSingleton(Client).AddSingleton<TimeProvider>(later).AddOrleansStoreCache());
-
-        Assert.Null(await cache.GetRequiredService<IDistributedCache>().GetAsync("a"));
-    }
-
-    [Fact]
     public async Task ExtremeExpirations_AreAccepted_AndPastOnesAreRefused()
     {
         await Cache.SetAsync("a", [1], new() { AbsoluteExpiration = DateTimeOffset.MaxValue, SlidingExpiration = TimeSpan.MaxValue });
@@ -149,12 +138,12 @@ public sealed class CacheTests : StoreTest
     {
         await Cache.SetStringAsync("a", "value", Sliding);
         await Store.AdvanceClockAsync(TimeSpan.FromHours(5));
-        var cache = CacheOn(new FaultyStore(Client) { OnCommit = (_, _) => Task.FromResult<WriteOutcome?>(new WriteOutcome.Unknown(RequestId.ForKey("id"))) });
+        var cache = CacheOn(new FaultyStore(Client) { OnCommit = (_, _) => throw new OutcomeUnknownException(RequestId.ForKey("id")) });
 
         Assert.Equal("value", await cache.GetStringAsync("a"));
-        await Assert.ThrowsAsync<StoreException>(() => cache.RefreshAsync("a"));
-        await Assert.ThrowsAsync<StoreException>(() => cache.SetStringAsync("a", "other"));
-        await Assert.ThrowsAsync<StoreException>(() => cache.RemoveAsync("a"));
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => cache.RefreshAsync("a"));
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => cache.SetStringAsync("a", "other"));
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => cache.RemoveAsync("a"));
     }
 
     [Fact]

@@ -7,9 +7,9 @@ public sealed class ClientAdditionTests(LayerStore fixture) : IClassFixture<Laye
     private readonly IStore _store = fixture.NewView();
 
     [Fact]
-    public async Task ThrowIfUnknown_TellsAppliedFromRejected_AndIsMetByAgreesWithTheStore()
+    public async Task IsMetBy_AgreesWithTheStore()
     {
-        await _store.PutTextAsync("a", "1").ThrowIfUnknown();
+        await _store.PutTextAsync("a", "1");
         var first = await _store.GetAsync("a");
         WriteCondition[] conditions =
         [
@@ -20,11 +20,8 @@ public sealed class ClientAdditionTests(LayerStore fixture) : IClassFixture<Laye
         foreach (var (condition, expected) in conditions.Zip([false, true, false, false, true, true, true]))
         {
             Assert.Equal(expected, condition.IsMetBy(await _store.GetAsync("a")));
-            Assert.Equal(expected, await _store.PutAsync(StoreKey.FromText("a"), "2"u8.ToArray(), condition).ThrowIfUnknown());
+            Assert.Equal(expected, await _store.PutAsync(StoreKey.FromText("a"), "2"u8.ToArray(), condition) is WriteOutcome.Applied);
         }
-
-        var unknown = new ValueTask<WriteOutcome>(new WriteOutcome.Unknown(RequestId.ForKey("id")));
-        Assert.Equal(ErrorCode.OutcomeUnknown, (await Assert.ThrowsAsync<StoreException>(async () => await unknown.ThrowIfUnknown())).Code);
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public sealed class FailureTests(StoreSilo silo)
         var state = Cart.State("tea");
         var faulty = new FaultyStore(silo.Http)
         {
-            OnCommit = (_, _) => Task.FromResult<WriteOutcome?>(new WriteOutcome.Unknown(RequestId.ForKey(StoreSilo.NewName()))),
+            OnCommit = (_, _) => throw new OutcomeUnknownException(RequestId.ForKey(StoreSilo.NewName())),
             OnOutcome = _ => Task.FromResult<OutcomeResult?>(new OutcomeResult(OutcomeStatus.NeverApplied)),
         };
 
@@ -125,6 +125,6 @@ public sealed class FailureTests(StoreSilo silo)
     private FaultyStore LosingResponses() => new(silo.Http)
     {
         OnCommit = async (transaction, _) =>
-            new WriteOutcome.Unknown((await silo.Http.CommitAsync(transaction, new WriteOptions { IdempotencyKey = StoreSilo.NewName() })).RequestId),
+            throw new OutcomeUnknownException((await silo.Http.CommitAsync(transaction, new WriteOptions { IdempotencyKey = StoreSilo.NewName() })).RequestId),
     };
 }

@@ -80,12 +80,9 @@ internal sealed class ClientDriver : IBenchDriver
                 return item is null ? BenchReply.Failed(BenchReply.NotFound) : BenchReply.Served(item.Revision.Value);
             }
 
-            return await store.PutAsync(key, value, condition) switch
-            {
-                WriteOutcome.Applied applied => BenchReply.Served(applied.Revision.Value),
-                WriteOutcome.PreconditionFailed => BenchReply.Failed(BenchReply.PreconditionFailed),
-                _ => BenchReply.Failed(Failures.NameOf(ErrorCode.OutcomeUnknown)),
-            };
+            return await store.PutAsync(key, value, condition) is WriteOutcome.Applied applied
+                ? BenchReply.Served(applied.Revision.Value)
+                : BenchReply.Failed(BenchReply.PreconditionFailed);
         }
         catch (StoreException e)
         {

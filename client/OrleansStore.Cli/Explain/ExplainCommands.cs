@@ -60,8 +60,7 @@ internal sealed class ExplainCommands : CommandGroup
                     return (ExitCode.Ok, WriteReport.WithRevision($"{operation.ToString().ToLowerInvariant()} {KeyText.Show(key)}", applied));
                 case WriteOutcome.Applied:
                     return NotFound(key);
-                case WriteOutcome.Unknown unknown:
-                    report.ExplainUnknown(unknown);
+                case null:
                     return (ExitCode.OutcomeUnknown, "the outcome is unknown");
                 default:
                     return (ExitCode.PreconditionFailed, "a condition does not hold, and nothing changed");

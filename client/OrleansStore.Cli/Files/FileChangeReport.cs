@@ -8,8 +8,8 @@ namespace OrleansStore.Cli.Files;
 /// <param name="givenId">The value of <c>--idempotency-key</c>, or null to generate one.</param>
 internal sealed class FileChangeReport(CliSession session, string? givenId)
 {
-    /// <summary>The idempotency key of the change.</summary>
-    public string Id { get; } = givenId ?? $"ostore-{Guid.NewGuid():N}";
+    /// <summary>The idempotency key of the change. A generated one ages from its first use.</summary>
+    public string Id => field ??= givenId ?? session.CreateIdempotencyKey();
 
     public static FailureException NotFound(string path) =>
         new(ErrorCode.NotFound, $"There is no file '{TerminalText.Plain(path)}'.", "For a directory, use -r. `ostore file ls` lists the files.");
@@ -27,7 +27,7 @@ internal sealed class FileChangeReport(CliSession session, string? givenId)
             throw new FailureException(
                 ErrorCode.OutcomeUnknown,
                 $"{(e is StoreException ? "The store did not respond in time" : "Cancelled")}. The change may or may not take effect.",
-                $"To find out, run the same command with --idempotency-key {ShellText.Quote(Id)}. It takes effect only once.");
+                $"To find out, run the same command within 5 minutes, with --idempotency-key {ShellText.Quote(Id)}. It takes effect only once.");
         }
     }
 

@@ -64,9 +64,10 @@ internal sealed class FileUploads(FileArguments shared)
     public async Task<ExitCode> AppendAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var report = new FileChangeReport(session, shared.ReadId(arguments));
-        var options = ReadOptions(arguments, new FileAppendOptions { Offset = arguments.GetValue(_offset), IdempotencyKey = report.Id });
+        var options = ReadOptions(arguments, new FileAppendOptions { Offset = arguments.GetValue(_offset) });
         var bytes = await InputFile.ReadAsync(session, arguments.GetRequiredValue(_local), FileLimits.MaxBlockBytes, "append", cancellationToken);
         var path = arguments.GetRequiredValue(shared.Path);
+        options = options with { IdempotencyKey = report.Id };
         return report.Write(
             await report.RunAsync(() => session.Store.Files.AppendAsync(path, bytes, options, cancellationToken), cancellationToken), "appended");
     }

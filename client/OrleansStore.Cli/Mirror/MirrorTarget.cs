@@ -114,15 +114,16 @@ internal sealed class MirrorTarget(CliSession session, string keyspace, ReadOnly
 
     public async ValueTask CommitAsync(Transaction transaction, CancellationToken cancellationToken)
     {
-        var outcome = await Store.CommitAsync(transaction, cancellationToken: cancellationToken);
-        if (outcome is WriteOutcome.Unknown)
+        try
         {
-            _unsettled = (transaction.Operations[0].Key, outcome.RequestId);
+            await Store.CommitAsync(transaction, cancellationToken: cancellationToken).ThrowIfNotApplied();
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            _unsettled = (transaction.Operations[0].Key, unknown.RequestId);
             cancellationToken.ThrowIfCancellationRequested();
             throw new StoreException(ErrorCode.Unavailable, "The store did not confirm a write in time.", isTransient: true);
         }
-
-        outcome.ThrowIfNotApplied();
     }
 
     private FailureException InUse(StoreKey key) => new(new Failure(

@@ -47,9 +47,8 @@ internal sealed class DelCommand : CliCommand
         var report = new WriteReport(session, key, arguments.GetValue(_id));
         var outcome = await report.RunAsync(options => session.Store.DeleteAsync(key, condition, options, cancellationToken), cancellationToken);
         var present = await report.FindPresentAsync(outcome, cancellationToken);
-        return outcome.Match(
+        return outcome?.Match(
             applied => applied.HasChanged ? report.Changed(applied, "deleted") : report.NotFound(applied),
-            failed => report.PreconditionFailed(failed, $"The condition on {KeyText.Show(key)} does not hold.", present),
-            report.Unknown);
+            failed => report.PreconditionFailed(failed, $"The condition on {KeyText.Show(key)} does not hold.", present)) ?? report.Unknown();
     }
 }

@@ -129,9 +129,8 @@ internal sealed class EditCommand : CliCommand
         var report = new WriteReport(session, key, givenId: null);
         var outcome = await report.RunAsync(options => session.Store.CommitAsync(transaction, options, cancellationToken), cancellationToken);
         var present = await report.FindPresentAsync(outcome, cancellationToken);
-        return outcome.Match(
+        return outcome?.Match(
             applied => report.Changed(applied, item is null ? "created" : "replaced"),
-            failed => report.PreconditionFailed(failed, $"{KeyText.Show(key)} was changed while you edited it.", present),
-            report.Unknown);
+            failed => report.PreconditionFailed(failed, $"{KeyText.Show(key)} was changed while you edited it.", present)) ?? report.Unknown();
     }
 }

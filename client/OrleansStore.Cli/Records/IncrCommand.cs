@@ -48,9 +48,8 @@ internal sealed class IncrCommand : CliCommand
             cancellationToken);
 
         // The new value is printed alone on its line, so that scripts can read it.
-        return outcome.Match(
+        return outcome?.Match(
             applied => report.Applied(applied, new(Value: applied.Number), $"{applied.Number}"),
-            failed => report.PreconditionFailed(failed, $"The new value of {KeyText.Show(key)} would be outside its bounds."),
-            report.Unknown);
+            failed => report.PreconditionFailed(failed, $"The new value of {KeyText.Show(key)} would be outside its bounds.")) ?? report.Unknown();
     }
 }

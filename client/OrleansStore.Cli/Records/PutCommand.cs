@@ -58,9 +58,8 @@ internal sealed class PutCommand : CliCommand
                 options with { TimeToLive = timeToLive, Lease = arguments.GetValue(_lease) }, cancellationToken),
             cancellationToken);
         var present = await report.FindPresentAsync(outcome, cancellationToken);
-        return outcome.Match(
+        return outcome?.Match(
             applied => report.Changed(applied, applied.Operations is [OperationOutcome.Created] ? "created" : "replaced"),
-            failed => report.PreconditionFailed(failed, $"The condition on {KeyText.Show(key)} does not hold.", present),
-            report.Unknown);
+            failed => report.PreconditionFailed(failed, $"The condition on {KeyText.Show(key)} does not hold.", present)) ?? report.Unknown();
     }
 }

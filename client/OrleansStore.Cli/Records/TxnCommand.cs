@@ -57,10 +57,9 @@ internal sealed class TxnCommand : CliCommand
         var parsed = await ReadAsync(session, arguments, cancellationToken);
         var report = new WriteReport(session, parsed.Key, arguments.GetValue(_id), isTransaction: true);
         var outcome = await report.RunAsync(options => session.Store.CommitAsync(parsed.Transaction, options, cancellationToken), cancellationToken);
-        return outcome.Match(
+        return outcome?.Match(
             applied => ReportApplied(session, report, parsed.Transaction, applied),
-            failed => report.PreconditionFailed(failed, parsed.Describe(failed.FailedGuard)),
-            report.Unknown);
+            failed => report.PreconditionFailed(failed, parsed.Describe(failed.FailedGuard))) ?? report.Unknown();
     }
 
     private async Task<ParsedTransaction> ReadAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken) =>

@@ -1,6 +1,4 @@
-using System.Buffers.Text;
 using System.CommandLine;
-using System.Security.Cryptography;
 using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Rendering;
@@ -16,10 +14,7 @@ namespace OrleansStore.Cli.Records;
 /// <param name="isTransaction">Whether the write may have other keys, so that the JSON output does not name one.</param>
 internal sealed class WriteReport(CliSession session, StoreKey key, string? givenId, bool isTransaction = false)
 {
-    private const int RandomIdBytes = 16;
-
-    // Every write gets an id, so that the tool can report it if the user stops waiting.
-    private readonly string _id = givenId ?? "ostore-" + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomIdBytes));
+    private readonly string _id = givenId ?? session.CreateIdempotencyKey();
 
     // No attempt with a generated id is older than this. An id that the user gave may have been used before.
     private readonly DateTimeOffset? _firstSent = givenId is null ? session.Host.Time.GetUtcNow() : null;
@@ -32,19 +27,20 @@ internal sealed class WriteReport(CliSession session, StoreKey key, string? give
         "An id for the write, 1 to 64 printable ASCII characters. If you repeat the write with the same id, it is applied only once and returns its first "
             + "result. Default: a random id.");
 
-    /// <summary>Waits for a write. If the wait is cancelled, the outcome is unknown, because the write may still take effect.</summary>
+    /// <summary>Waits for a write. Returns null if its outcome is unknown, or if the wait is cancelled, because it may still take effect.</summary>
     /// <param name="write">Starts the write with the given options.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    public async Task<WriteOutcome> RunAsync(Func<WriteOptions, ValueTask<WriteOutcome>> write, CancellationToken cancellationToken)
+    public async Task<WriteOutcome?> RunAsync(Func<WriteOptions, ValueTask<WriteOutcome>> write, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
             return await write(new WriteOptions { IdempotencyKey = _id, Seen = _seen });
         }
-        catch (OperationCanceledException e) when (cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is OutcomeUnknownException || (e is OperationCanceledException && cancellationToken.IsCancellationRequested))
         {
-            return new WriteOutcome.Unknown(RequestId.ForKey(_id), e);
+            ExplainUnknown(isCancelled: e is OperationCanceledException);
+            return null;
         }
     }
 
@@ -74,7 +70,7 @@ internal sealed class WriteReport(CliSession session, StoreKey key, string? give
     /// <summary>
     /// Reads the current record after a failed condition. Returns null for any other outcome, and if the record is missing or cannot be read.
     /// </summary>
-    public async Task<StoreItem?> FindPresentAsync(WriteOutcome outcome, CancellationToken cancellationToken)
+    public async Task<StoreItem?> FindPresentAsync(WriteOutcome? outcome, CancellationToken cancellationToken)
     {
         try
         {
@@ -98,18 +94,16 @@ internal sealed class WriteReport(CliSession session, StoreKey key, string? give
         return ExitCode.PreconditionFailed;
     }
 
-    /// <summary>Reports that the outcome of the write is unknown, and how to find it out.</summary>
-    public ExitCode Unknown(WriteOutcome.Unknown unknown)
+    /// <summary>Reports that the outcome of the write is unknown.</summary>
+    public ExitCode Unknown()
     {
-        Write(new("outcome-unknown"), unknown.RequestId);
-        ExplainUnknown(unknown);
+        Write(new("outcome-unknown"), RequestId.ForKey(_id));
         return ExitCode.OutcomeUnknown;
     }
 
-    /// <summary>Writes the messages of <see cref="Unknown"/> to standard error.</summary>
-    public void ExplainUnknown(WriteOutcome.Unknown unknown)
+    private void ExplainUnknown(bool isCancelled)
     {
-        session.Notify(unknown.Cause is OperationCanceledException
+        session.Notify(isCancelled
             ? "ostore: Cancelled after the write was sent. It may or may not take effect."
             : "ostore: The store did not respond in time. The write may or may not take effect.");
         var store = session.TypedEndpoints is { } typed ? $" --endpoints {ShellText.Quote(typed)}" : "";
@@ -117,7 +111,7 @@ internal sealed class WriteReport(CliSession session, StoreKey key, string? give
         var space = session.Namespace is { } given ? $" --namespace {given.Name}" : "";
         var sent = _firstSent is { } time ? $" --first-sent {TimeOption.Show(time)}" : "";
         session.Notify($"Find out with: ostore outcome{store}{keyspace}{space} {ShellText.Quote(KeyText.Show(key))} {ShellText.Quote(_id)}{sent}");
-        session.Notify($"Or send the same write again with --idempotency-key {ShellText.Quote(_id)}.");
+        session.Notify($"Or send the same write again within 5 minutes, with --idempotency-key {ShellText.Quote(_id)}.");
     }
 
     private ExitCode Write(WriteOutput result, RequestId id, params IEnumerable<string> lines) => session.WriteResult(

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -104,6 +105,9 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
 
     /// <summary>Writes a one-line message to standard error.</summary>
     public void Notify(string message) => host.Error.WriteLine(TerminalText.Plain(message));
+
+    /// <summary>Creates the id of a write whose user gave none, so that the tool can report it if the outcome is unknown.</summary>
+    public string CreateIdempotencyKey() => GeneratedKey.Create(host.Time, BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
 
     /// <summary>Flushes all results to standard output.</summary>
     /// <exception cref="IOException">Standard output cannot be written.</exception>

@@ -50,7 +50,7 @@ internal sealed class ImportTarget(
     }
 
     public ValueTask<ImmutableArray<PutResult>> WriteAsync(IEnumerable<Operation> puts, CancellationToken cancellationToken) =>
-        store.PutManyAsync(puts, _options, cancellationToken);
+        store.TryPutManyAsync(puts, _options, cancellationToken);
 
     /// <summary>Whether a batch cannot carry a record, because it belongs to a front or has flags of more than 32 bits.</summary>
     public static bool NeedsOwnRequest(TransferRecord record) => record.Key.Namespace == NamespaceId.Fronts || record.Flags > uint.MaxValue;

@@ -37,9 +37,8 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
 
     public TimeSpan GetRemainingDelay() => TimeSpan.Zero;
 
-    public TResult GiveUp(bool mayBeUnderWay, StoreException fault) =>
-        Ticket is not null ? (TResult)(object)Ticket.GiveUp(mayBeUnderWay, fault)
-        : throw (Change is null ? RetryLoop.FailureOfIdempotent(fault) : FileFailures.OfChange(Change, mayBeUnderWay, fault));
+    public TResult GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
+        Ticket?.GiveUp(mayBeUnderWay, fault) ?? (Change is null ? RetryLoop.FailureOfIdempotent(fault) : FileFailures.OfChange(Change, mayBeUnderWay, fault)));
 
     // Some messages are built once for all attempts. The other reads take the position when they are sent.
     private string? FindSentPosition() => Seen is not { HasForgotten: true } ? null : State switch

@@ -79,8 +79,14 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
     private async ValueTask<bool> EndAsync(
         Func<RequestIdentity, RouterRequest<WriteResult>> createRequest, string kind, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var outcome = await client.WriteAsync(createRequest, timeout, cancellationToken);
-        return outcome is WriteOutcome.Applied applied ? applied.HasChanged : throw outcome.ToExpiringFailure(kind);
+        try
+        {
+            return await client.WriteAsync(createRequest, timeout, cancellationToken) is WriteOutcome.Applied { HasChanged: true };
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            throw unknown.ToExpiringFailure(kind);
+        }
     }
 
     private async ValueTask<LockPlace?> TakeLockAsync(Request.TakeLock take, CancellationToken cancellationToken)
@@ -90,14 +96,15 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
         var value = Encoding.UTF8.GetBytes(options.Value);
         try
         {
-            var outcome = await client.WriteAsync(
-                id => new AcquireLock(name, nonce, options.TimeToLive, options.Permits, take.Waits, value, id), take.Timeout, cancellationToken);
-            return outcome switch
-            {
-                WriteOutcome.Applied taken => new LockPlace(new LockToken(name, taken.Revision, nonce), taken.Operations is [OperationOutcome.Created]),
-                _ => throw LockWithdrawal.Abandon(
-                    store, name, outcome, fence => Task.FromResult<LockPlace?>(new LockPlace(new LockToken(name, fence, nonce), IsHeld: false))),
-            };
+            var taken = (await client.WriteAsync(
+                id => new AcquireLock(name, nonce, options.TimeToLive, options.Permits, take.Waits, value, id), take.Timeout, cancellationToken))
+                .ThrowIfNotApplied();
+            return new LockPlace(new LockToken(name, taken.Revision, nonce), taken.Operations is [OperationOutcome.Created]);
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            throw LockWithdrawal.Abandon(
+                store, name, unknown, fence => Task.FromResult<LockPlace?>(new LockPlace(new LockToken(name, fence, nonce), IsHeld: false)));
         }
         catch (StoreException e) when (e.Code == ErrorCode.LockHeld)
         {
@@ -109,9 +116,16 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
     {
         var proposed = new UInt128(client.Retries.Random.NextUInt64(), client.Retries.Random.NextUInt64());
         GrantedLease? last = null;
-        var outcome = await client.WriteAsync<GrantedLease>(
-            id => new GrantLease(proposed, grant.TimeToLive, id), answer => (last = answer).Write, grant.Timeout, cancellationToken);
-        return outcome is WriteOutcome.Applied ? new LeaseId(last!.Id) : throw outcome.ToExpiringFailure("lease");
+        try
+        {
+            (await client.WriteAsync<GrantedLease>(
+                id => new GrantLease(proposed, grant.TimeToLive, id), answer => (last = answer).Write, grant.Timeout, cancellationToken)).ThrowIfNotApplied();
+            return new LeaseId(last!.Id);
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            throw unknown.ToExpiringFailure("lease");
+        }
     }
 
     private ValueTask<bool> KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>

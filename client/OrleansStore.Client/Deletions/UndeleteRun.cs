@@ -132,7 +132,7 @@ internal sealed class UndeleteRun(IStore store, UndeleteOptions options)
         try
         {
             var outcome = await store.CommitAsync(transaction, new WriteOptions { Timeout = options.Timeout }, cancellationToken).ConfigureAwait(true);
-            return outcome is not WriteOutcome.PreconditionFailed && outcome.ThrowIfNotApplied().HasChanged ? null : UndeleteObstacle.Replaced;
+            return outcome is WriteOutcome.Applied { HasChanged: true } ? null : UndeleteObstacle.Replaced;
         }
         catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded)
         {

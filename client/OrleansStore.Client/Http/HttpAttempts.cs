@@ -44,8 +44,13 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
             // Short attempts help only if there is another endpoint to try.
             var result = await environment.Retries
                 .RunAsync<HttpAttempts<TResult>, TResult>(this, timeout, EndpointCount > 1 ? timeToLive : null, cancellationToken).ConfigureAwait(false);
-            outcome = result is WriteOutcome.Unknown ? CallOutcomes.Unknown : CallOutcomes.Answered;
+            outcome = CallOutcomes.Answered;
             return result;
+        }
+        catch (OutcomeUnknownException)
+        {
+            outcome = CallOutcomes.Unknown;
+            throw;
         }
         catch (OperationCanceledException)
         {

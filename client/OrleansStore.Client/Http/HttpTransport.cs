@@ -106,8 +106,12 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         WriteTicket? used = null;
         try
         {
-            var outcome = await _tickets.CommitAsync(null, take.Timeout, (ticket, left) => SendAsync(ticket, left, cancellationToken)).ConfigureAwait(false);
-            return call!.Value ?? throw LockWithdrawal.Abandon(store, name, outcome, _ => RepeatAsync());
+            await _tickets.CommitAsync(null, take.Timeout, (ticket, left) => SendAsync(ticket, left, cancellationToken)).ConfigureAwait(false);
+            return call!.Value;
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            throw LockWithdrawal.Abandon(store, name, unknown, _ => RepeatAsync());
         }
         catch (StoreException e) when (e.Code == ErrorCode.LockHeld)
         {
@@ -135,7 +139,11 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
             var outcome = await _tickets.CommitAsync(null, release.Timeout, (ticket, left) =>
                 new HttpAttempts<WriteOutcome>(environment, LockCalls.Release(release.Token, ticket), seen: null)
                     .RunAsync(left, timeToLive: release.Timeout, cancellationToken)).ConfigureAwait(false);
-            return outcome is WriteOutcome.Applied ? true : throw outcome.ToExpiringFailure("lock");
+            return outcome is WriteOutcome.Applied;
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            throw unknown.ToExpiringFailure("lock");
         }
         catch (StoreException e) when (e.Code == ErrorCode.LockLost)
         {
@@ -146,9 +154,16 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
     private async ValueTask<LeaseId> GrantLeaseAsync(Request.GrantLease grant, CancellationToken cancellationToken)
     {
         JsonWriteCall<LeaseId?>? call = null;
-        var outcome = await _tickets.CommitAsync(null, grant.Timeout, (ticket, left) =>
-            environment.RunAsync(call = LeaseCalls.Grant(grant.TimeToLive, ticket), left, cancellationToken)).ConfigureAwait(false);
-        return call!.Value ?? throw outcome.ToExpiringFailure("lease");
+        try
+        {
+            await _tickets.CommitAsync(null, grant.Timeout, (ticket, left) =>
+                environment.RunAsync(call = LeaseCalls.Grant(grant.TimeToLive, ticket), left, cancellationToken)).ConfigureAwait(false);
+            return call!.Value!.Value;
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            throw unknown.ToExpiringFailure("lease");
+        }
     }
 
     private async ValueTask<bool> RevokeLeaseAsync(Request.RevokeLease revoke, CancellationToken cancellationToken)
@@ -157,11 +172,12 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         {
             var outcome = await _tickets.CommitAsync(null, revoke.Timeout, (ticket, left) =>
                 environment.RunAsync(LeaseCalls.Revoke(revoke.Lease, ticket), left, cancellationToken)).ConfigureAwait(false);
-
+            return outcome is WriteOutcome.Applied;
+        }
+        catch (OutcomeUnknownException unknown)
+        {
             // If a retry finds no lease after an attempt with an unknown outcome, treat the lease as revoked by that attempt.
-            return outcome is WriteOutcome.Applied or WriteOutcome.Unknown { Cause: StoreException { Code: ErrorCode.NotFound } }
-                ? true
-                : throw outcome.ToExpiringFailure("lease");
+            return unknown.InnerException is StoreException { Code: ErrorCode.NotFound } ? true : throw unknown.ToExpiringFailure("lease");
         }
         catch (StoreException e) when (e.Code == ErrorCode.NotFound)
         {

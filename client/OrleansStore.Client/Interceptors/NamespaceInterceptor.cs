@@ -69,10 +69,17 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
             [.. transaction.Operations.Select(space.Qualify)],
             transaction.HasOtherwise ? [.. transaction.Otherwise.Select(space.Qualify)] : default,
             StoreLimits.MaxValueBytes);
-        var outcome = await Next.ExecuteAsync(commit with { Transaction = qualified }, cancellationToken).ConfigureAwait(false);
-        return outcome is WriteOutcome.Applied { Results.IsEmpty: false } applied
-            ? applied with { Results = [.. applied.Results.Select(Strip)] }
-            : outcome.WithKeyOf(transaction);
+        try
+        {
+            var outcome = await Next.ExecuteAsync(commit with { Transaction = qualified }, cancellationToken).ConfigureAwait(false);
+            return outcome is WriteOutcome.Applied { Results.IsEmpty: false } applied
+                ? applied with { Results = [.. applied.Results.Select(Strip)] }
+                : outcome.WithKeyOf(transaction);
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            throw unknown.WithKeyOf(transaction);
+        }
     }
 
     private async IAsyncEnumerable<StoreItem> ScanOwnAsync(ScanOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Pipeline;
 
@@ -58,6 +59,7 @@ internal sealed record FileScope(IFileTransport Transport)
         where T : FileChangeOptions, new()
     {
         options ??= new T();
+        GeneratedKey.ThrowIfTooOld(options.IdempotencyKey, Transport.Retries.Time);
         if (options is FileWriteOptions write)
         {
             Check(() => FileLimits.CheckDescription(write.ContentType ?? "", write.Metadata), nameof(options));
@@ -65,13 +67,11 @@ internal sealed record FileScope(IFileTransport Transport)
 
         return (T)((FileChangeOptions)options with
         {
-            IdempotencyKey = options.IdempotencyKey ?? CreateKey(),
+            IdempotencyKey = options.IdempotencyKey ?? Transport.Retries.CreateKey(),
             Locks = [.. Locks.Select(static held => held.Token)],
             Seen = Session?.Position ?? options.Seen,
         });
     }
-
-    public string CreateKey() => $"{Transport.Retries.Random.NextUInt64():x16}{Transport.Retries.Random.NextUInt64():x16}";
 
     /// <summary>Waits for a change, and informs the holders if the store refuses it because a lock is lost.</summary>
     public async ValueTask<T> ChangeAsync<T>(ValueTask<T> change)

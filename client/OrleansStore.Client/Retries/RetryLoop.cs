@@ -96,6 +96,9 @@ internal sealed record RetryLoop(IRetryOptions Options, TimeProvider Time, Locke
         return TimeSpan.FromTicks((long)(ticks * (0.5 + (Random.NextFraction() / 2))));
     }
 
+    /// <summary>Creates an idempotency key for a write whose caller gave none.</summary>
+    public string CreateKey() => GeneratedKey.Create(Time, new UInt128(Random.NextUInt64(), Random.NextUInt64()));
+
     /// <summary>Returns the exception for an idempotent request that failed. The caller can repeat it, so an unknown outcome is only an outage.</summary>
     public static StoreException FailureOfIdempotent(StoreException fault) =>
         fault.Code == ErrorCode.OutcomeUnknown ? new StoreException(ErrorCode.Unavailable, fault.Message, isTransient: true, fault) : fault;

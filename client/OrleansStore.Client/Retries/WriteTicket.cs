@@ -25,7 +25,7 @@ internal sealed class WriteTicket
     /// <summary>The identity for the next attempt, with the session's current acknowledged number.</summary>
     public RequestIdentity Identity => new(Id, _session is null ? 0 : _tickets!.AnsweredUpTo(_session));
 
-    /// <summary>Produces the result of the write after the last attempt.</summary>
+    /// <summary>Returns the exception of the write after the last attempt.</summary>
     /// <remarks>
     /// A refusal applies only to the attempt that received it. An earlier attempt without a response may still have been accepted, for example by a datacenter
     /// with other settings, so the outcome is unknown. There are two exceptions. An id that belongs to another request did so before any attempt of this one
@@ -33,10 +33,10 @@ internal sealed class WriteTicket
     /// </remarks>
     /// <param name="mayBeUnderWay">Whether an attempt has an unknown outcome.</param>
     /// <param name="fault">The failure of the last attempt.</param>
-    public WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault) =>
-        IsUnknown(mayBeUnderWay, fault) ? new WriteOutcome.Unknown(Id, fault) : throw fault;
+    public StoreException GiveUp(bool mayBeUnderWay, StoreException fault) =>
+        IsUnknown(mayBeUnderWay, fault) ? new OutcomeUnknownException(Id, innerException: fault) : fault;
 
-    /// <summary>Whether <see cref="GiveUp"/> returns an unknown outcome instead of throwing.</summary>
+    /// <summary>Whether <see cref="GiveUp"/> reports an unknown outcome.</summary>
     public static bool IsUnknown(bool mayBeUnderWay, StoreException fault)
     {
         var isForAll = fault.Code is ErrorCode.IdempotencyMismatch or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.NotANumber

@@ -37,14 +37,20 @@ internal sealed class WriteTickets(RetryLoop retries)
     public async ValueTask<WriteOutcome> CommitAsync(
         string? key, TimeSpan? timeout, Func<WriteTicket, TimeSpan, ValueTask<WriteOutcome>> commit, Transaction? transaction = null)
     {
+        GeneratedKey.ThrowIfTooOld(key, retries.Time);
         var (started, limit) = (Now, timeout ?? retries.Options.Timeout);
         for (var (ticket, left) = (key is null ? Take() : new WriteTicket(RequestId.ForKey(key)), limit); ; ticket = TakeKey())
         {
-            WriteOutcome? outcome = null;
+            var isUnknown = false;
             try
             {
-                outcome = await commit(ticket, left).ConfigureAwait(false);
-                return transaction is null ? outcome : outcome.WithKeyOf(transaction);
+                var outcome = await commit(ticket, left).ConfigureAwait(false);
+                return transaction is null ? outcome : outcome.WithKeyOf(transaction).ThrowIfOverflowed(transaction);
+            }
+            catch (OutcomeUnknownException unknown)
+            {
+                isUnknown = true;
+                throw transaction is null ? unknown : unknown.WithKeyOf(transaction);
             }
             catch (StoreException e) when (e.Code == ErrorCode.RequestExpired && ticket.IsOfSession && Now - started < limit)
             {
@@ -53,7 +59,7 @@ internal sealed class WriteTickets(RetryLoop retries)
             }
             finally
             {
-                ticket.End(isUnknown: outcome is WriteOutcome.Unknown);
+                ticket.End(isUnknown);
             }
         }
     }
@@ -126,5 +132,5 @@ internal sealed class WriteTickets(RetryLoop retries)
         return session;
     }
 
-    private RequestId MakeKey() => RequestId.ForKey($"{retries.Random.NextUInt64():x16}{retries.Random.NextUInt64():x16}");
+    private RequestId MakeKey() => RequestId.ForKey(retries.CreateKey());
 }

@@ -71,16 +71,19 @@ internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePo
 
     private async Task<StepOutcome> PerformAsync(Operation read)
     {
-        var outcome = await store.CommitAsync(Transaction.Of(read), new WriteOptions { Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
-            .ConfigureAwait(false);
+        try
+        {
+            var options = new WriteOptions { Timeout = deadline.Remaining(), Seen = seen };
+            return await store.CommitAsync(Transaction.Of(read), options, cancellationToken).ConfigureAwait(false)
+                is WriteOutcome.Applied { Results: [{ IsCompacted: false } result] } ? result : throw TimedOut(cause: null);
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            // An unknown outcome of this read must not be mistaken for an unknown outcome of the transaction.
+            throw TimedOut(unknown.InnerException);
+        }
 
-        // An unknown outcome of this read must not be mistaken for an unknown outcome of the transaction.
-        return outcome is WriteOutcome.Applied { Results: [{ IsCompacted: false } result] }
-            ? result
-            : throw new StoreException(
-                ErrorCode.Unavailable,
-                $"The read of {read.Key} timed out. Nothing was written.",
-                isTransient: true,
-                (outcome as WriteOutcome.Unknown)?.Cause);
+        StoreException TimedOut(Exception? cause) =>
+            new(ErrorCode.Unavailable, $"The read of {read.Key} timed out. Nothing was written.", isTransient: true, cause);
     }
 }

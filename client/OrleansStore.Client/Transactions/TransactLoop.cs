@@ -122,7 +122,7 @@ internal sealed class TransactLoop<T>(IStore view, Func<StoreTransaction, ValueT
         if (_rejection is var (outcome, guard) && (outcome.Reason == ErrorCode.OutOfRange || (AreEqual(guard, earlier) && round.HasAdded(guard!))))
         {
             // The index of a guard would count those of the reads, which the caller does not know.
-            var named = guard is null ? outcome : new(outcome.RequestId, failedGuard: null) { Key = guard.Key };
+            var named = guard is null ? outcome : new WriteOutcome.PreconditionFailed(outcome.RequestId, failedGuard: null) { Key = guard.Key };
             var failure = (named.Key is { } key ? named with { Key = _place.Localize(key) } : named).ToException();
             if (await AreUnchangedAsync(round, round.End(isAbandoned: true, checksSingleRead: true), failure, cancellationToken).ConfigureAwait(false))
             {
@@ -159,22 +159,28 @@ internal sealed class TransactLoop<T>(IStore view, Func<StoreTransaction, ValueT
     private async ValueTask<bool> TryCommitAsync(Transaction transaction, string? changedFile, CancellationToken cancellationToken)
     {
         var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen, OmitRevision = true };
-        var outcome = await _store.CommitAsync(transaction, write, cancellationToken).ConfigureAwait(false);
+        WriteOutcome outcome;
+        try
+        {
+            outcome = await _store.CommitAsync(transaction, write, cancellationToken).ConfigureAwait(false);
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            _rejection = null;
+            return await SettleAsync(transaction, changedFile, unknown, cancellationToken).ConfigureAwait(false);
+        }
+
         _rejection = outcome is WriteOutcome.PreconditionFailed failed ? (failed, transaction.Guards.ElementAtOrDefault(failed.FailedGuard ?? -1)) : null;
         if (_rejection?.Guard is { } guard)
         {
             _contested = new RoundKey(guard.Keyspace, _place.Localize(guard.Key));
         }
 
-        return outcome switch
-        {
-            WriteOutcome.Applied => true,
-            WriteOutcome.PreconditionFailed => false,
-            _ => await SettleAsync(transaction, changedFile, outcome, cancellationToken).ConfigureAwait(false),
-        };
+        return outcome is WriteOutcome.Applied;
     }
 
-    private async ValueTask<bool> SettleAsync(Transaction transaction, string? changedFile, WriteOutcome unknown, CancellationToken cancellationToken)
+    private async ValueTask<bool> SettleAsync(
+        Transaction transaction, string? changedFile, OutcomeUnknownException unknown, CancellationToken cancellationToken)
     {
         // The outcome query gets its own timeout, because the transaction's is usually used up.
         var (key, keyspace) = transaction.Operations is [var first, ..]
@@ -183,21 +189,7 @@ internal sealed class TransactLoop<T>(IStore view, Func<StoreTransaction, ValueT
 
         // The name of a file is in the bucket of the key that equals its path.
         key = key.Namespace.BelongsToFiles ? StoreKey.FromText(changedFile ?? key.GetText()) : key;
-        try
-        {
-            var query = new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace, Seen = options?.Seen };
-            var settled = await _store.GetOutcomeAsync(key, unknown.RequestId, query, cancellationToken).ConfigureAwait(false);
-            return settled.Status switch
-            {
-                OutcomeStatus.Applied => true,
-                OutcomeStatus.Rejected or OutcomeStatus.NeverApplied => false,
-                _ => unknown.ThrowIfNotApplied() is null,
-            };
-        }
-        catch (StoreException failed) when (failed.Code != ErrorCode.OutcomeUnknown)
-        {
-            throw new StoreException(
-                ErrorCode.OutcomeUnknown, $"The transaction {unknown.RequestId} may or may not take effect. Call GetOutcomeAsync.", innerException: failed);
-        }
+        var query = new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace, Seen = options?.Seen };
+        return await unknown.WithKey(_place.Localize(key)).SettleAsync(_store, key, query, cancellationToken).ConfigureAwait(false) is not null;
     }
 }

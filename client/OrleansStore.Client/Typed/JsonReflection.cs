@@ -1,7 +1,9 @@
 namespace OrleansStore.Client.Typed;
 
-/// <summary>The warning that trimmed and ahead-of-time compiled programs get for JSON by reflection.</summary>
+/// <summary>What trimmed and ahead-of-time compiled programs are told about JSON by reflection.</summary>
 internal static class JsonReflection
 {
     public const string Warning = "Types are read by reflection. Use the overload that takes a JsonTypeInfo.";
+
+    public const string Guarded = "Reflection is used only if IsReflectionEnabledByDefault, which trimming turns off.";
 }

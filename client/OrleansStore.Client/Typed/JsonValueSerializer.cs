@@ -1,42 +1,48 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Client.Pipeline;
 
 namespace OrleansStore.Client.Typed;
 
-/// <summary>Writes values as JSON, and reads them without regard to the case of property names.</summary>
+/// <summary>The serializer of records, transactions, documents and jobs. It gives the failures of a <see cref="JsonCodec"/> their documented types.</summary>
 /// <typeparam name="T">The type of the values.</typeparam>
-/// <param name="typeInfo">The contract.</param>
-/// <param name="store">The store whose client logs the warnings; null if there is none.</param>
-internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo, IStore? store = null) : IValueSerializer<T>
+/// <param name="typeInfo">The caller's contract.</param>
+internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueSerializer<T>
 {
-    // The JSON from which each object was read, if the read may have dropped a member. A put of that object is an update too.
-    private static readonly ConditionalWeakTable<object, byte[]> Origins = [];
+    private const string Remedy =
+        "Mark a member that is no state with [JsonIgnore]. An abstract type needs [JsonDerivedType], and a class needs a parameterless constructor, or a "
+        + "[JsonConstructor] whose parameters are named as its members.";
+
+    private readonly JsonTypeInfo<T> _typeInfo = Arguments.NotNull(typeInfo);
 
     public string ContentType => "application/json";
 
-    public JsonCodec Codec { get; init; } = JsonCodec.Of(typeInfo ?? throw new ArgumentNullException(nameof(typeInfo)));
+    /// <summary>False to behave as in a trimmed program.</summary>
+    public bool MayReflect { get; init; } = true;
+
+    public JsonCodec Codec => field ??= MayReflect ? JsonCodec.Of(_typeInfo) : new(_typeInfo, mayReflect: false);
+
+    public JsonTypeInfo<T> Contract => Storing(0, static (self, _) => (JsonTypeInfo<T>)self.Codec.Writing);
 
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static JsonValueSerializer<T> ByReflection(JsonSerializerOptions? options, IStore? store = null)
     {
-        options ??= ClientSettings.Of(store).Json ?? DefaultJson.Options;
+        options ??= ClientSettings.Of(store).Json ?? JsonSerializerOptions.Default;
         options.MakeReadOnly(populateMissingResolver: true);
-        return new((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)), store);
+        return new((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
     }
 
-    public void Serialize(T value, IBufferWriter<byte> destination) =>
-        SerializeUpdate(value, !typeof(T).IsValueType && value is not null && Origins.TryGetValue(value, out var origin) ? origin : default, destination);
+    public byte[] Serialize(T value) => Storing(value, static (self, value) => self.Codec.Write(value));
+
+    public void Serialize(T value, IBufferWriter<byte> destination) => destination.Write(Serialize(value));
 
     public void SerializeUpdate(T value, ReadOnlySpan<byte> stored, IBufferWriter<byte> destination)
     {
-        var json = Codec.WriteLeniently(value);
-        destination.Write(stored.IsEmpty || !Codec.MayDrop ? json : Codec.KeepUnread(WithoutByteOrderMark(stored), json));
-        SkippedMembers.Report(ClientSettings.Of(store).Logger);
+        var update = (Stored: WithoutByteOrderMark(stored).ToArray(), Read: Deserialize(stored), Json: Serialize(value));
+        destination.Write(Storing(update, static (self, update) => self.Codec.Merge(update.Stored, update.Read, update.Json)).Span);
     }
 
     public T Deserialize(ReadOnlySpan<byte> bytes)
@@ -44,20 +50,35 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo, IStore? s
         try
         {
             // The JSON text null is a value if T allows it and the caller has put it.
-            var value = Codec.Read(WithoutByteOrderMark(bytes));
-            if (Codec.MayDrop && !typeof(T).IsValueType && value is not null)
-            {
-                Origins.AddOrUpdate(value, bytes.ToArray());
-            }
-
-            SkippedMembers.Report(ClientSettings.Of(store).Logger);
-            return (T)value!;
+            return (T)Codec.Read(WithoutByteOrderMark(bytes))!;
         }
         catch (JsonException e)
         {
             throw new FormatException($"The value is not valid JSON for the type {typeof(T).Name}. {e.Message}", e);
         }
+        catch (Exception e) when (Explain(e) is { } reason)
+        {
+            throw new NotSupportedException($"The value cannot be read whole as a {typeof(T).Name}. {reason}", e);
+        }
     }
 
     private static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> bytes) => bytes is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : bytes;
+
+    /// <summary>Returns null for an exception of the application's own code.</summary>
+    private static string? Explain(Exception error) => error is RefusalException ? error.Message
+        : error is JsonException or NotSupportedException || (error is InvalidOperationException && error.Source == "System.Text.Json")
+            ? $"{error.Message} {Remedy}"
+            : null;
+
+    private TResult Storing<TState, TResult>(TState state, Func<JsonValueSerializer<T>, TState, TResult> step)
+    {
+        try
+        {
+            return step(this, state);
+        }
+        catch (Exception e) when (Explain(e) is { } reason)
+        {
+            throw new NotSupportedException($"This {typeof(T).Name} cannot be stored whole, so nothing was written. {reason}", e);
+        }
+    }
 }

@@ -1,91 +1,146 @@
-using System.Buffers.Binary;
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace OrleansStore.Client.Typed;
 
-/// <summary>The private setter or the field behind a member that System.Text.Json writes, but does not read.</summary>
-/// <param name="Type">The type of the value that <paramref name="Assign"/> takes.</param>
-/// <param name="Assign">Takes the owner, the value, and a function that constructs a twin of the owner.</param>
-[RequiresUnreferencedCode(JsonReflection.Warning)]
-internal sealed record MemberStorage(Type Type, Action<object, object?, Func<object>> Assign)
+/// <summary>The private setter, or else the backing field, of a member that System.Text.Json writes but does not read.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = JsonReflection.Guarded)]
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = JsonReflection.Guarded)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = JsonReflection.Guarded)]
+[UnconditionalSuppressMessage("AOT", "IL3050", Justification = JsonReflection.Guarded)]
+internal sealed record MemberStorage(PropertyInfo? Settable, FieldInfo? Field)
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>Returns null if the member is computed.</summary>
-    public static MemberStorage? Find(ICustomAttributeProvider? member) => member is PropertyInfo { SetMethod: not null } property
-        ? new(property.PropertyType, (owner, value, _) => property.SetValue(owner, value))
-        : FieldOf(member) is { } field ? new(field.FieldType, (owner, value, twin) => AssignField(field, owner, value, twin)) : null;
+    /// <summary>Returns null if the member has no storage of its own.</summary>
+    public static MemberStorage? Find(ICustomAttributeProvider? member) => member is PropertyInfo { CanWrite: true } property ? new(property, null)
+        : FieldOf(member) is { } field && (member is FieldInfo || !field.IsDefined(typeof(JsonIncludeAttribute))) ? new(null, field) : null;
 
-    /// <summary>Returns the field whose content a member returns unchanged, or null.</summary>
-    public static FieldInfo? FieldOf(ICustomAttributeProvider? member) => member is PropertyInfo { GetMethod: { } getter } property
-        ? getter.IsDefined(typeof(CompilerGeneratedAttribute)) ? getter.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Declared) : FieldOf(getter)
-        : member as FieldInfo;
+    public static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
 
-    /// <summary>Whether a type has fields that no member of its contract shows unchanged.</summary>
-    public static bool HasHiddenState(JsonTypeInfo type) => FieldsOf(type.Type)
-        .Except(type.Properties.Select(static member => FieldOf(member.AttributeProvider)))
-        .Any(static field => !field!.FieldType.IsAssignableTo(typeof(Delegate)));
+    // Writing a task would wait for its result.
+    public static bool IsData(Type type) => !type.IsAssignableTo(typeof(Delegate)) && !type.IsAssignableTo(typeof(Encoding))
+        && type.Namespace?.StartsWith("System.Threading", StringComparison.Ordinal) != true;
 
-    private static IEnumerable<FieldInfo> FieldsOf(Type? type) => type is null ? [] : type.GetFields(Declared).Concat(FieldsOf(type.BaseType));
+    public static IEnumerable<MemberInfo> PublicStateOf(Type type) => type.GetMembers(BindingFlags.Instance | BindingFlags.Public).Where(
+        static member => member is FieldInfo or PropertyInfo && (member as PropertyInfo)?.GetIndexParameters().Length is null or 0
+            && !member.IsDefined(typeof(JsonIgnoreAttribute)) && Find(member) is not null);
 
-    /// <summary>Recognizes getters such as <c>_lines</c> and <c>_lines.AsReadOnly()</c>. The name of a field would not prove that.</summary>
-    private static FieldInfo? FieldOf(MethodInfo getter)
+    /// <summary>Returns the fields of an object that belong to none of its members.</summary>
+    public static FieldInfo[] HiddenFieldsOf(JsonTypeInfo type) => type.Kind != JsonTypeInfoKind.Object ? [] :
+    [
+        .. FieldsOf(type.Type).Except(type.Properties.Where(static member => member.Get is not null).Select(static member => FieldOf(member.AttributeProvider)))
+            .OfType<FieldInfo>().Where(static field => IsData(field.FieldType)),
+    ];
+
+    /// <summary>Makes a write fail if a hand-written getter does not show the field that a read would set.</summary>
+    public void GuardGetter(JsonPropertyInfo member)
     {
-        const byte Nothing = 0x00, LoadThis = 0x02, LoadField = 0x7B, Call = 0x28, CallVirtual = 0x6F, Return = 0x2A;
-        var arguments = getter.DeclaringType!.GenericTypeArguments;
-        var code = SkipFiller(RuntimeFeature.IsDynamicCodeSupported ? getter.GetMethodBody()?.GetILAsByteArray() : null);
-        if (code is not [LoadThis, LoadField, _, _, _, _, .. var rest])
+        if (HasCode(member) && Field is not null && member.Get is { } get)
         {
-            return null;
+            member.Get = owner => get(owner) is var shown && Field.GetValue(owner) is { } state && !AreSame(shown, state) ? throw Mismatch(member) : shown;
         }
+    }
 
-        if (rest is [Call or CallVirtual, _, _, _, _, ..]
-            && MethodAt(rest[1..]) is { Name: "AsReadOnly" or "AsEnumerable" or "ToList" or "ToArray" or "ToImmutableArray" or "ToImmutableList" })
+    public void AddSetter(JsonTypeInfo type, JsonPropertyInfo member)
+    {
+        // A list is read as the type of its field, because the view that the getter returns may have no constructor.
+        var reader = Field is { FieldType: var stored } && stored != member.PropertyType && IsCollection(stored) && member.CustomConverter is null
+            ? type.Properties[type.Properties.IndexOf(member)] = type.CreateJsonPropertyInfo(stored, member.Name)
+            : member;
+        var isChecked = Field is not null && HasCode(member);
+        var hasHiddenLists = HiddenFieldsOf(type).Any(static field => IsCollection(field.FieldType));
+        var aliases = type.Properties.Where(other => isChecked && other is { Get: not null, Set: not null } && FieldOf(other.AttributeProvider) is null
+            && other.AttributeProvider is PropertyInfo { SetMethod.IsPublic: true } && !IsCollection(other.PropertyType)).ToList();
+        (reader.ObjectCreationHandling, reader.NumberHandling) = (JsonObjectCreationHandling.Replace, member.NumberHandling);
+        reader.Set = Settable is not null ? Settable.SetValue : (owner, value) =>
         {
-            rest = rest[5..];
-        }
+            // A view that the constructor has wrapped around a private list would no longer show that list.
+            var (current, before) = (Field!.GetValue(owner), aliases.ConvertAll(other => other.Get!(owner)));
+            if (hasHiddenLists && current?.GetType().Name.StartsWith("ReadOnly", StringComparison.Ordinal) == true)
+            {
+                throw Mismatch(member);
+            }
 
-        return SkipFiller(rest) is [Return] ? getter.Module.ResolveField(BinaryPrimitives.ReadInt32LittleEndian(code[2..]), arguments, null) : null;
+            if (!TryRefill(type, owner, current, value))
+            {
+                Field.SetValue(owner, value);
+            }
 
-        MethodBase? MethodAt(ReadOnlySpan<byte> token) => getter.Module.ResolveMethod(BinaryPrimitives.ReadInt32LittleEndian(token), arguments, null);
+            if (isChecked && value is not null && !AreSame(member.Get!(owner), Field.GetValue(owner)))
+            {
+                throw Mismatch(member);
+            }
 
-        // A debug build surrounds the expression of a block with: nop, ..., stloc.0, br.s 0, ldloc.0.
-        // Code coverage puts a constant (ldc.i4 in one of three forms) and the call of a static void(int) before each statement.
-        ReadOnlySpan<byte> SkipFiller(ReadOnlySpan<byte> il) => il switch
-        {
-            [Nothing or 0x0A or 0x06, ..] => SkipFiller(il[1..]),
-            [0x2B, 0x00, ..] => SkipFiller(il[2..]),
-            [>= 0x15 and <= 0x20, ..] when il[(il[0] == 0x20 ? 5 : il[0] == 0x1F ? 2 : 1)..] is [Call, .. var call]
-                && MethodAt(call) is MethodInfo { IsStatic: true } probe && probe.ReturnType == typeof(void) => SkipFiller(call[4..]),
-            _ => il,
+            // A public setter of the same field wins.
+            foreach (var (other, old) in aliases.Zip(before).Where(each => each.Second?.Equals(each.First.Get!(owner)) == false))
+            {
+                other.Set!(owner, old);
+            }
         };
     }
 
-    /// <summary>Refills a collection that the owner has created, so that it keeps its comparer, its event handlers and its read-only views.</summary>
-    private static void AssignField(FieldInfo field, object owner, object? value, Func<object> createTwin)
+    /// <summary>Finds a backing field by the names that Entity Framework Core accepts, or the captured parameter of a primary constructor.</summary>
+    private static FieldInfo? FieldOf(ICustomAttributeProvider? member)
     {
-        var current = field.IsInitOnly && value is IEnumerable ? Unwrap(field.GetValue(owner)) : null;
-        var collection = current?.GetType().GetInterfaces()
-            .FirstOrDefault(static type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ICollection<>));
-        if (collection?.GetProperty(nameof(IList.IsReadOnly))!.GetValue(current) is not false || current == Unwrap(field.GetValue(createTwin())))
+        if (member is not PropertyInfo { Name: var name, PropertyType: var type } property)
         {
-            field.SetValue(owner, value);
-            return;
+            return member as FieldInfo;
+        }
+
+        var camel = JsonNamingPolicy.CamelCase.ConvertName(name);
+        string[] names = [$"<{name}>k__BackingField", camel, $"_{camel}", $"_{name}", $"m_{camel}", $"m_{name}", $"<{camel}>P"];
+        return FieldsOf(property.DeclaringType).FirstOrDefault(field => names.Contains(field.Name)
+            && (field.FieldType.IsAssignableFrom(type) || (ElementOf(type) is { } element && element == ElementOf(field.FieldType))));
+    }
+
+    private static IEnumerable<FieldInfo> FieldsOf(Type? type) => type is null ? [] : type.GetFields(Declared).Concat(FieldsOf(type.BaseType));
+
+    private static Type? ElementOf(Type type) => IsCollection(type) ? Interface(type, typeof(IEnumerable<>))?.GenericTypeArguments[0] : null;
+
+    private static Type? Interface(Type? type, Type generic) =>
+        type?.GetInterfaces().Prepend(type).FirstOrDefault(each => each.IsGenericType && each.GetGenericTypeDefinition() == generic);
+
+    private static bool HasCode(JsonPropertyInfo member) =>
+        member.AttributeProvider is PropertyInfo { GetMethod: { } getter } && !getter.IsDefined(typeof(CompilerGeneratedAttribute));
+
+    private static bool AreSame(object? shown, object? state) => Equals(shown, state)
+        || (shown is IEnumerable left and not string && state is IEnumerable right && left.Cast<object>().SequenceEqual(right.Cast<object>()))
+        || (shown is not (ValueType or string) && JsonSerializer.Serialize(shown) == JsonSerializer.Serialize(state));
+
+    private static RefusalException Mismatch(JsonPropertyInfo member) => RefusalException.Of(
+        member, "does not show its field unchanged, so a read cannot restore it. Mark the member with [JsonIgnore], and its field with [JsonInclude].");
+
+    /// <summary>Refills a collection that the constructor has created for this object alone, so that it keeps its comparer and its event handlers.</summary>
+    private bool TryRefill(JsonTypeInfo type, object owner, object? current, object? value)
+    {
+        if (!Field!.IsInitOnly || value is not IEnumerable items || Interface(current?.GetType(), typeof(ICollection<>)) is not { } collection
+            || collection.GetProperty(nameof(IList.IsReadOnly))!.GetValue(current) is true)
+        {
+            return false;
+        }
+
+        var constructor = type.ConstructorAttributeProvider as ConstructorInfo;
+        var twin = type.CreateObject?.Invoke() ?? constructor?.Invoke(
+            [.. constructor.GetParameters().Select(each => type.Properties.First(p => p.AssociatedParameter?.Position == each.Position).Get?.Invoke(owner))]);
+        if (twin is null || Field.GetValue(twin) is not { } own || own == current || !AreSame(own, current))
+        {
+            return false;
         }
 
         collection.GetMethod(nameof(IList.Clear))!.Invoke(current, []);
         var add = collection.GetMethod(nameof(IList.Add))!;
-        foreach (var item in (IEnumerable)value!)
+        foreach (var item in items)
         {
             add.Invoke(current, [item]);
         }
-    }
 
-    private static object? Unwrap(object? collection) => collection?.GetType() is { Name: "ReadOnlyCollection`1" or "ReadOnlyDictionary`2" } view
-        ? (view.GetProperty("Items", Declared) ?? view.GetProperty("Dictionary", Declared))?.GetValue(collection)
-        : collection;
+        return true;
+    }
 }

@@ -32,10 +32,10 @@ internal sealed class TypedStore<T>(IStore store, IValueSerializer<T> serializer
             : throw new ArgumentException("A typed watch needs values. To watch without them, use the untyped store.", nameof(request));
     }
 
-    public ValueTask<UpdateOutcome<T>> UpdateAsync(
+    public ValueTask<StoreItem<T>?> UpdateAsync(
         StoreKey key, Func<StoreItem<T>?, Change<T>> change, CallOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
-        return new UpdateLoop<T>(this, serializer, key, options).RunAsync(change, cancellationToken);
+        return new UpdateLoop<T>(store, serializer, key, options).RunAsync(change, cancellationToken);
     }
 }

@@ -9,6 +9,11 @@ internal static class ValueSerializerExtensions
     /// <summary>Converts a value, which is an update if a stored record is given.</summary>
     public static ReadOnlyMemory<byte> ToBytes<T>(this IValueSerializer<T> serializer, T value, ReadOnlyMemory<byte>? stored = null)
     {
+        if (stored is null && serializer is JsonValueSerializer<T> json)
+        {
+            return json.Serialize(value);
+        }
+
         // The buffer is not pooled: a cancelled write may still be sending it.
         var buffer = new ArrayBufferWriter<byte>();
         if (stored is { } old)

@@ -51,7 +51,7 @@ internal sealed partial class StoreCache(IStore store, IOptions<StoreCacheOption
         var now = _time.GetUtcNow();
         var lifetime = EntryLifetime.Of(options, now);
         var put = Operation.Put(KeyOf(key), value, lifetime.ContentType, lifetime.ExpiryAt(now));
-        await _store.CommitAsync(new Transaction([], [put], StoreLimits.MaxValueBytes), options: null, token).ThrowIfNotApplied().ConfigureAwait(false);
+        await _store.CommitAsync(new Transaction([], [put], StoreLimits.MaxValueBytes), options: null, token).ConfigureAwait(false);
     }
 
     public async Task RefreshAsync(string key, CancellationToken token = default)
@@ -63,11 +63,9 @@ internal sealed partial class StoreCache(IStore store, IOptions<StoreCacheOption
     }
 
     public async Task RemoveAsync(string key, CancellationToken token = default) =>
-        await _store.DeleteAsync(KeyOf(key), cancellationToken: token).ThrowIfNotApplied().ConfigureAwait(false);
+        await _store.DeleteAsync(KeyOf(key), cancellationToken: token).ConfigureAwait(false);
 
-    // The store returns an expired record until it has removed it, which can take a while after an outage.
-    private async ValueTask<StoreItem?> ReadAsync(string key, CancellationToken token) =>
-        await _store.GetAsync(KeyOf(key), options: null, token).ConfigureAwait(false) is { } item && !(item.ExpiresAt <= _time.GetUtcNow()) ? item : null;
+    private ValueTask<StoreItem?> ReadAsync(string key, CancellationToken token) => _store.GetAsync(KeyOf(key), options: null, token);
 
     private async ValueTask RenewAsync(StoreItem item, CancellationToken token)
     {
@@ -80,10 +78,7 @@ internal sealed partial class StoreCache(IStore store, IOptions<StoreCacheOption
         // The guard keeps a renewal from restoring an entry that another caller has replaced or removed since the read.
         var put = Operation.Put(item.Key, item.Value, item.ContentType, lifetime.ExpiryAt(now));
         var transaction = new Transaction([Guard.RevisionIn(item.Key, item.Revision)], [put], StoreLimits.MaxValueBytes);
-        if (await _store.CommitAsync(transaction, options: null, token).ConfigureAwait(false) is WriteOutcome.Unknown unknown)
-        {
-            unknown.ThrowIfNotApplied();
-        }
+        await _store.CommitAsync(transaction, options: null, token).ConfigureAwait(false);
     }
 
     private StoreKey KeyOf(string key)

@@ -17,7 +17,7 @@ internal sealed class StoreXmlRepository(IStore store, string prefix) : IXmlRepo
     {
         var xml = Encoding.UTF8.GetBytes(element.ToString(SaveOptions.DisableFormatting));
         var put = Operation.Put(StoreKey.FromText($"{prefix}{Guid.NewGuid():N}"), xml, "application/xml", Expiry.Permanent);
-        store.CommitAsync(Transaction.Of(put)).AsTask().GetAwaiter().GetResult().ThrowIfNotApplied();
+        store.CommitAsync(Transaction.Of(put)).AsTask().GetAwaiter().GetResult();
     }
 
     private static XElement Parse(StoreItem item)

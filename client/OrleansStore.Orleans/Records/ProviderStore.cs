@@ -50,12 +50,11 @@ internal sealed class ProviderStore(string provider, Func<IStore> getStore)
         try
         {
             var transaction = new Transaction([.. guards], [.. operations], StoreLimits.MaxValueBytes);
-            return await getStore().CommitAsync(transaction, options: null, cancellationToken) switch
-            {
-                WriteOutcome.Applied applied => applied.Revision,
-                WriteOutcome.PreconditionFailed => null,
-                var unknown => await SettleAsync(key, unknown.RequestId, cancellationToken),
-            };
+            return (await getStore().CommitAsync(transaction, options: null, cancellationToken) as WriteOutcome.Applied)?.Revision;
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            return await SettleAsync(key, unknown.RequestId, cancellationToken);
         }
         catch (StoreException error)
         {

@@ -22,28 +22,32 @@ internal sealed record StoredQueue(IStore Store, QueueKeys Keys, TimeProvider Cl
     public async Task<bool> TryMoveAsync(StoreKey key, ImmutableArray<Operation> writes, bool retries, CancellationToken giveUp)
     {
         var move = new Transaction([Guard.Exists(key)], [Operation.Delete(key), .. writes], StoreLimits.MaxValueBytes);
-        WriteOutcome? outcome = null;
+        RequestId? unsettled = null;
         while (true)
         {
             try
             {
-                outcome ??= await Store.CommitAsync(move, new WriteOptions { OmitRevision = true }, CancellationToken.None).ConfigureAwait(false);
-                if (outcome is not WriteOutcome.Unknown)
+                if (unsettled is not { } id)
                 {
-                    return outcome is WriteOutcome.Applied;
+                    return await Store.CommitAsync(move, new WriteOptions { OmitRevision = true }, CancellationToken.None).ConfigureAwait(false)
+                        is WriteOutcome.Applied;
                 }
 
-                var settled = await Store.GetOutcomeAsync(key, outcome.RequestId, options: null, CancellationToken.None).ConfigureAwait(false);
+                var settled = await Store.GetOutcomeAsync(key, id, options: null, CancellationToken.None).ConfigureAwait(false);
                 if (settled.Status != OutcomeStatus.NeverApplied)
                 {
                     return settled.Status == OutcomeStatus.Applied || (settled.Status == OutcomeStatus.Expired && writes is [var put, ..]
                         && await Store.GetAsync(put.Key, CancellationToken.None).ConfigureAwait(false) is not null);
                 }
 
-                outcome = null;
+                unsettled = null;
                 throw new StoreException(ErrorCode.Unavailable, "The store did not answer in time, and the job has not moved.", isTransient: true);
             }
-            catch (StoreException error) when (error.IsTransient && (retries || outcome is not null) && !giveUp.IsCancellationRequested)
+            catch (OutcomeUnknownException unknown)
+            {
+                unsettled = unknown.RequestId;
+            }
+            catch (StoreException error) when (error.IsTransient && (retries || unsettled is not null) && !giveUp.IsCancellationRequested)
             {
                 await Task.Delay(RetryDelay, Clock, giveUp).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

@@ -19,7 +19,7 @@ using var host = builder.Build();
 await host.StartAsync();
 var store = host.Services.GetRequiredService<IStore>();
 
-await store.PutTextAsync("orders/17", "placed").ThrowIfNotApplied();
+await store.PutTextAsync("orders/17", "placed");
 Console.WriteLine($"read: {await store.GetTextAsync("orders/17")}");
 
 // The first event of a watch says that it is open. Every later change is reported.
@@ -28,7 +28,7 @@ await using (var events = store.WatchPrefixAsync("orders/").GetAsyncEnumerator()
     await events.MoveNextAsync();
     await using (var held = await store.AcquireLockAsync("shipping"))
     {
-        await held.Store.PutTextAsync("orders/17", "shipped").ThrowIfNotApplied();
+        await held.Store.PutTextAsync("orders/17", "shipped");
     }
 
     while (await events.MoveNextAsync() && events.Current.Changes is null)

@@ -12,7 +12,7 @@ internal static class LeaseSample
         // The library renews the lease in the background. If the process dies, the record is deleted about 30 seconds later.
         await using (var lease = await store.GrantLeaseAsync(TimeSpan.FromSeconds(30)))
         {
-            await store.PutAsync(key, "ready", options: new WriteOptions { Lease = lease.Id }).ThrowIfNotApplied();
+            await store.PutAsync(key, "ready", options: new WriteOptions { Lease = lease.Id });
             Console.WriteLine($"{key} is {await store.GetTextAsync(key, lease.Lost)}");
         }
 

@@ -8,7 +8,7 @@ internal static class LockSample
     public static async Task RunAsync(IStore store)
     {
         await using var held = await store.AcquireLockAsync("{order-17}");
-        await held.Store.PutAsync("{order-17}/state", "sent", held.HandleLostToken).ThrowIfNotApplied();
+        await held.Store.PutAsync("{order-17}/state", "sent", held.HandleLostToken);
 
         await using var second = await store.TryAcquireLockAsync("{order-17}");
         Console.WriteLine(second is null ? "a second caller does not get the lock" : "a second caller has the lock");
@@ -16,7 +16,7 @@ internal static class LockSample
         await held.ReleaseAsync();
         try
         {
-            await held.Store.PutAsync("{order-17}/state", "too late").ThrowIfNotApplied();
+            await held.Store.PutAsync("{order-17}/state", "too late");
         }
         catch (StoreException e) when (e.Code == ErrorCode.LockLost)
         {

@@ -7,7 +7,7 @@ internal static class TransactSample
 {
     public static async Task RunAsync(IStore store)
     {
-        await store.Transact().PutJson("accounts/alice", new Account(100)).PutJson("accounts/bob", new Account(0)).CommitAsync().ThrowIfNotApplied();
+        await store.Transact().PutJson("accounts/alice", new Account(100)).PutJson("accounts/bob", new Account(0)).CommitAsync();
 
         var paid = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => TryPayAsync(store, 30)));
 

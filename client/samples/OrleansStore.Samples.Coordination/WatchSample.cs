@@ -7,7 +7,7 @@ internal static class WatchSample
 {
     public static async Task RunAsync(IStore store)
     {
-        await store.PutAsync("settings/color", "red").ThrowIfNotApplied();
+        await store.PutAsync("settings/color", "red");
         Dictionary<string, string> settings = [];
         while (true)
         {
@@ -53,8 +53,8 @@ internal static class WatchSample
             if (next.Kind == WatchEventKind.Listed)
             {
                 // These writes stand in for another process.
-                await store.PutAsync("settings/color", "green").ThrowIfNotApplied();
-                await store.DeleteAsync("settings/color").ThrowIfNotApplied();
+                await store.PutAsync("settings/color", "green");
+                await store.DeleteAsync("settings/color");
             }
         }
     }

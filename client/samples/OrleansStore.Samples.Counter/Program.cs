@@ -9,14 +9,13 @@ using var store = new HttpStore(StoreClientOptions.For(args.Length > 0 ? args : 
 var visits = store.Namespace("samples").As(VisitsJson.Default.Visits);
 const string key = "visits";
 
-(await visits.DeleteAsync(key)).ThrowIfNotApplied();
+await visits.DeleteAsync(key);
 await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
 {
     for (var i = 0; i < 5; i++)
     {
         // The function runs again if another caller was faster. Its result is written at most once, even if a response is lost.
-        var outcome = await visits.UpdateAsync(key, item => new Visits((item?.Value.Count ?? 0) + 1));
-        outcome.ThrowIfUnknown();
+        await visits.UpdateAsync(key, item => new Visits((item?.Value.Count ?? 0) + 1));
     }
 }));
 Console.WriteLine($"visits: {(await visits.GetAsync(key))?.Value.Count}");

@@ -41,7 +41,7 @@ internal static class OrderService
 
     private static async Task<IResult> SetStockAsync(string item, uint count, IStore store, CancellationToken aborted)
     {
-        await store.PutAsync(Keys.Stock(item), $"{count}", aborted).ThrowIfNotApplied();
+        await store.PutAsync(Keys.Stock(item), $"{count}", aborted);
         return Results.NoContent();
     }
 

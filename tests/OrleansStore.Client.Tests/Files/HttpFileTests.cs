@@ -52,7 +52,7 @@ public sealed class HttpFileTests(ReplicatedStoreFixture real) : FileBehaviour, 
         await upload.WriteAsync(new MemoryStream([1]));
         var (rounds, faulty) = (0, new FaultyStore(_store));
         faulty.OnCommit = async (transaction, options) =>
-            new WriteOutcome.Unknown((await _store.CommitAsync(transaction, new WriteOptions { IdempotencyKey = upload.Id })).RequestId);
+            throw new OutcomeUnknownException((await _store.CommitAsync(transaction, new WriteOptions { IdempotencyKey = upload.Id })).RequestId);
 
         await faulty.TransactAsync(tx =>
         {

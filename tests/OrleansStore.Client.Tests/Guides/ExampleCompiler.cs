@@ -32,11 +32,10 @@ internal static class ExampleCompiler
         var references = Directory.GetFiles(RuntimeEnvironment.GetRuntimeDirectory(), "System.*.dll")
             .Where(path => !path.Contains(".Native.", StringComparison.Ordinal))
             .Concat(callsGrains ? CopyGrainClient(folder) : CopyHttpClient(folder));
-        var analyzer = Path.Combine(AppContext.BaseDirectory, "OrleansStore.Client.Analyzers.dll");
         await BuiltFiles.RunAsync(
             folder,
             [
-                BuiltFiles.Compiler, "-nologo", "-noconfig", "-nullable:enable", "-warnaserror", "-nowarn:1701,1702", $"-analyzer:{analyzer}",
+                BuiltFiles.Compiler, "-nologo", "-noconfig", "-nullable:enable", "-warnaserror", "-nowarn:1701,1702",
                 "-out:Program.dll", .. references.Select(path => $"-reference:{path}"), "Program.cs", "Usings.cs",
             ]);
         return Path.Combine(folder, "Program.dll");

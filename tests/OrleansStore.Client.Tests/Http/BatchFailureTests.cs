@@ -22,9 +22,9 @@ public sealed class BatchFailureTests
         });
         using var store = Scripted.Connect([server.Address], time: time);
 
-        var results = await store.PutManyAsync(Puts, new PutManyOptions { Timeout = hasTimeout ? TimeSpan.FromSeconds(10) : null });
+        var results = await ResultsAsync(store, Puts, new PutManyOptions { Timeout = hasTimeout ? TimeSpan.FromSeconds(10) : null });
 
-        Assert.All(results, result => Assert.Equal(hasTimeout, result.Outcome is not WriteOutcome.Applied));
+        Assert.All(results, result => Assert.Equal(hasTimeout, result != "Applied"));
     }
 
     [Theory]
@@ -35,17 +35,17 @@ public sealed class BatchFailureTests
         await using var server = ScriptedServer.Answering(Results(Created, Error(code)), Results(Created));
         using var store = Scripted.Connect(server);
 
-        var results = await store.PutManyAsync(Puts);
+        var results = await ResultsAsync(store, Puts);
 
-        Assert.Equal(["Applied", "Applied"], results.Select(BatchTests.Describe));
+        Assert.Equal(["Applied", "Applied"], results);
         Assert.Equal(server.Requests[0].RequestId, server.Requests[1].RequestId);
         Assert.DoesNotContain("\"a\"", server.Requests[1].Text);
     }
 
     [Theory]
-    [InlineData("outcome-unknown", "forbidden", "Unknown")]
+    [InlineData("outcome-unknown", "forbidden", "OutcomeUnknown")]
     [InlineData("outcome-unknown", "precondition-failed", "PreconditionFailed")]
-    [InlineData("outcome-unknown", "unavailable", "Unknown")]
+    [InlineData("outcome-unknown", "unavailable", "OutcomeUnknown")]
     [InlineData("throttled", "forbidden", "Forbidden")]
     [InlineData("throttled", "unavailable", "Unavailable")]
     public async Task Put_IsReportedAsFailed_OnlyIfNoAttemptCanHaveTakenEffect(string first, string later, string expected)
@@ -53,7 +53,7 @@ public sealed class BatchFailureTests
         await using var server = ScriptedServer.Answering(Results(Created, Error(first)), Results(Error(later)));
         using var store = Scripted.Connect([server.Address], options => options.InitialBackoff = options.MaxBackoff = TimeSpan.FromSeconds(2));
 
-        Assert.Equal(["Applied", expected], (await store.PutManyAsync(Puts)).Select(BatchTests.Describe));
+        Assert.Equal(["Applied", expected], await ResultsAsync(store, Puts));
     }
 
     [Fact]
@@ -62,9 +62,9 @@ public sealed class BatchFailureTests
         await using var server = ScriptedServer.Answering(ScriptedReply.Reset(), ScriptedReply.Problem(404, "not-found"));
         using var store = Scripted.Connect(server);
 
-        var results = await store.PutManyAsync(Enumerable.Range(0, 130).Select(i => Operation.Put($"{i}", "1")));
+        var results = await ResultsAsync(store, Enumerable.Range(0, 130).Select(i => Operation.Put($"{i}", "1")));
 
-        Assert.Equal([.. Enumerable.Repeat("Unknown", 128), "Unavailable", "Unavailable"], results.Select(BatchTests.Describe));
+        Assert.Equal([.. Enumerable.Repeat("OutcomeUnknown", 128), "Unavailable", "Unavailable"], results);
         Assert.Equal(2, server.Requests.Count);
     }
 
@@ -79,8 +79,22 @@ public sealed class BatchFailureTests
         });
         using var store = Scripted.Connect(server);
 
-        Assert.Equal(["Applied", "Applied"], (await store.PutManyAsync(Puts)).Select(BatchTests.Describe));
+        Assert.Equal(["Applied", "Applied"], await ResultsAsync(store, Puts));
         Assert.Equal(["/v1/kv/a", "/v1/kv/b"], (await store.GetManyAsync(["a", "b"])).Select(item => item!.GetText()));
+    }
+
+    // A batch returns only if every put has an outcome.
+    private static async Task<string[]> ResultsAsync(IStore store, IEnumerable<Operation> puts, PutManyOptions? options = null)
+    {
+        try
+        {
+            return [.. (await store.PutManyAsync(puts, options)).Select(static outcome => outcome.GetType().Name)];
+        }
+        catch (PutManyException failure)
+        {
+            Assert.Equal(failure.Results.Any(static result => result.Error is OutcomeUnknownException), failure.Code == ErrorCode.OutcomeUnknown);
+            return [.. failure.Results.Select(BatchTests.Describe)];
+        }
     }
 
     private static string Error(string code) => $$"""{"code":"{{code}}"}""";

@@ -76,7 +76,7 @@ public sealed class EarlyResetTests
             };
         });
 
-        Assert.IsType<WriteOutcome.Unknown>(await store.PutAsync());
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await store.PutAsync());
         Assert.NotEmpty(server.Requests);
     }
 

@@ -51,9 +51,9 @@ public sealed class TokenTests
         await using var server = ScriptedServer.Answering(ScriptedReply.Problem(504, "outcome-unknown"), Unauthenticated);
         using var store = Connect(server);
 
-        var unknown = Assert.IsType<WriteOutcome.Unknown>(await store.PutAsync());
+        var unknown = await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await store.PutAsync());
 
-        Assert.Equal(ErrorCode.Unauthenticated, Assert.IsType<StoreException>(unknown.Cause).Code);
+        Assert.Equal(ErrorCode.Unauthenticated, Assert.IsType<StoreException>(unknown.InnerException).Code);
         Assert.Equal(["token1", "token1", "token2"], TokensOf(server));
     }
 

@@ -29,12 +29,12 @@ public sealed class WriteFateTests
         await using var server = ScriptedServer.Answering(Loss(loss));
         using var store = Scripted.Connect([server.Address], options => options.Timeout = TimeSpan.FromMilliseconds(50));
 
-        var outcome = Assert.IsType<WriteOutcome.Unknown>(await store.PutAsync());
+        var outcome = await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await store.PutAsync());
 
         Assert.Equal(outcome.RequestId.ToString(), server.Requests[0].RequestId);
-        Assert.Null(outcome.IdempotencyKey);
-        Assert.IsType<StoreException>(outcome.Cause);
-        Assert.Equal(ErrorCode.OutcomeUnknown, Assert.Throws<StoreException>(() => outcome.ThrowIfNotApplied()).Code);
+        Assert.Equal((ErrorCode.OutcomeUnknown, false), (outcome.Code, outcome.IsTransient));
+        Assert.IsType<StoreException>(outcome.InnerException);
+        Assert.Matches($"{outcome.RequestId} for key '{outcome.Key}'.*GetOutcomeAsync", outcome.Message);
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class WriteFateTests
         await using var server = ScriptedServer.Answering(ScriptedReply.Reset(), ScriptedReply.Problem(status, code));
         using var store = Scripted.Connect([server.Address], options => options.Timeout = TimeSpan.FromMilliseconds(50));
 
-        Assert.IsType<WriteOutcome.Unknown>(await store.PutAsync());
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await store.PutAsync());
     }
 
     [Fact]
@@ -115,15 +115,30 @@ public sealed class WriteFateTests
     }
 
     [Fact]
+    public async Task GeneratedKey_IsRefused_BeforeTheStoreCanHaveForgottenIt()
+    {
+        var time = new SteppedTime();
+        await using var server = new ScriptedServer(static _ => ScriptedReply.Put(1));
+        using var store = Scripted.Connect([server.Address], time: time);
+        var repetition = new WriteOptions { IdempotencyKey = Retries.GeneratedKey.Create(time, random: 7) };
+
+        time.Advance(TimeSpan.FromMinutes(4));
+        await store.PutAsync(repetition);
+        time.Advance(TimeSpan.FromMinutes(2));
+
+        Assert.Equal(ErrorCode.RequestExpired, (await Assert.ThrowsAsync<StoreException>(async () => await store.PutAsync(repetition))).Code);
+        Assert.Single(server.Requests);
+    }
+
+    [Fact]
     public async Task Write_EndsAsUnknown_WhenTheAnswerDoesNotComeInTime()
     {
         var time = new SteppedTime();
         await using var server = Scripted.Silent(time, TimeSpan.FromMilliseconds(80));
         using var store = Scripted.Connect([server.Address], options => options.AttemptTimeout = TimeSpan.FromMilliseconds(40), time);
 
-        var outcome = await store.PutAsync(new WriteOptions { Timeout = TimeSpan.FromMilliseconds(200) });
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await store.PutAsync(new WriteOptions { Timeout = TimeSpan.FromMilliseconds(200) }));
 
-        Assert.IsType<WriteOutcome.Unknown>(outcome);
         Assert.InRange(server.Requests.Count, 2, 5);
         Assert.Single(server.Requests.Select(request => request.RequestId).Distinct());
     }
@@ -150,7 +165,7 @@ public sealed class WriteFateTests
         await store.PutAsync();
         await store.PutAsync();
         await store.PutAsync(Scripted.Key, Scripted.Value, WriteCondition.NotExists);
-        Assert.IsType<WriteOutcome.Unknown>(await store.PutAsync(new WriteOptions { Timeout = TimeSpan.FromMilliseconds(1) }));
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await store.PutAsync(new WriteOptions { Timeout = TimeSpan.FromMilliseconds(1) }));
         await store.PutAsync();
 
         var places = server.Requests.Select(request => request.Session!.Split(':')).ToList();
@@ -221,7 +236,7 @@ public sealed class WriteFateTests
         });
         store = Scripted.Connect(server);
 
-        var outcome = Assert.IsType<WriteOutcome.Unknown>(await store.PutAsync());
+        var outcome = await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await store.PutAsync());
 
         Assert.Equal(Assert.Single(server.Requests).RequestId, outcome.RequestId.ToString());
     }

@@ -12,7 +12,7 @@ public sealed class ClientJsonOptionsTests(StoreFixture real) : IClassFixture<St
         using var client = new HttpStore(new StoreClientOptions { Endpoints = [.. real.Addresses], Timeout = TimeSpan.FromMinutes(1), JsonOptions = json });
         var (store, value) = (client.InKeyspace("default").Namespace("json").StartSession(), new Person("ada"));
 
-        await store.AsJson<Person>().UpdateAsync("a", _ => value).ThrowIfUnknown();
+        await store.AsJson<Person>().UpdateAsync("a", _ => value);
         await store.Transact().PutJson("b", value).PutJson("own", value, JsonSerializerOptions.Web).CommitAsync().ThrowIfNotApplied();
         await store.TransactAsync(async tx =>
         {

@@ -12,7 +12,7 @@ namespace OrleansStore.Client.Tests.Typed;
 [Trait("Category", "Unit")]
 public sealed partial class JsonRoundTripTests
 {
-    private const string CartJson = """{"Lines":["tea"],"Prices":{"a":1},"Notes":["n"],"View":[7],"Sizes":[2],"Day":"Friday","Paid":5,"Count":1,"Id":"x"}""";
+    private const string CartJson = """{"Lines":["tea"],"Prices":{"a":1},"Notes":["n"],"Sizes":[2],"Day":"Friday","Paid":5,"Count":1,"Id":"x"}""";
 
     [Fact]
     public void MembersWithoutAPublicSetter_AreRestored_WithAnyOptions()
@@ -28,15 +28,15 @@ public sealed partial class JsonRoundTripTests
     }
 
     [Fact]
-    public void RestoredCollections_KeepTheirComparerAndViews()
-    {
-        var cart = Read<Cart>(CartJson);
+    public void RestoredCollection_KeepsItsComparer() => Assert.Equal(1, Read<Cart>(CartJson).Prices["A"]);
 
-        cart.Pay(8);
+    [Fact]
+    public void ViewOfAPrivateList_IsRefused_BecauseAReadWouldDetachIt() =>
+        Assert.Contains("Ledger.View", Assert.Throws<NotSupportedException>(() => Read<Ledger>("""{"View":[7]}""")).Message);
 
-        Assert.Equal([7, 8], cart.View);
-        Assert.Equal(1, cart.Prices["A"]);
-    }
+    [Fact]
+    public void FieldsAndTuples_AreStored_WithTheOptionsOfTheWeb() =>
+        Assert.Equal("""{"item1":1,"item2":"a"}""", Write((1, "a"), Of<(int, string)>(JsonSerializerOptions.Web)));
 
     [Fact]
     public void FieldsStructsAndStacks_MakeTheRoundTrip()
@@ -50,7 +50,7 @@ public sealed partial class JsonRoundTripTests
     [Fact]
     public void ComputedMembers_AreWritten_AndTheirStoredValuesIgnored()
     {
-        var read = Read<Computed>("""{"Name":"ada","Upper":"stale","Random":5,"Comparer":{}}""");
+        var read = Read<Computed>("""{"Name":"ada","Upper":"stale","Random":5}""");
 
         Assert.StartsWith("""{"Name":"ada","Upper":"ADA","Random":""", Write(read));
     }
@@ -119,17 +119,12 @@ public sealed partial class JsonRoundTripTests
     private sealed class Cart : Entity
     {
         private readonly List<string> _notes = [];
-        private readonly List<int> _payments = [];
-
-        public Cart() => View = _payments.AsReadOnly();
 
         public List<string> Lines { get; } = ["initial"];
 
         public Dictionary<string, int> Prices { get; } = new(StringComparer.OrdinalIgnoreCase);
 
         public ReadOnlyCollection<string> Notes => _notes.AsReadOnly();
-
-        public IReadOnlyList<int> View { get; }
 
         public ImmutableArray<int> Sizes { get; } = [];
 
@@ -140,24 +135,25 @@ public sealed partial class JsonRoundTripTests
 
         public int Count => Lines.Count;
 
-        public void Pay(int sum)
-        {
-            _payments.Add(sum);
-            Paid += sum;
-        }
+        public void Pay(int sum) => Paid += sum;
     }
 
     private sealed class Computed
     {
-        private string? _upper;
-
         public string Name { get; set; } = "";
 
-        public string Upper => _upper ??= Name.ToUpperInvariant();
+        public string Upper => Name.ToUpperInvariant();
 
         public string Random => $"{Name}{Guid.NewGuid()}";
+    }
 
-        public IComparer<string> Comparer { get; } = StringComparer.Ordinal;
+    private sealed class Ledger
+    {
+        private readonly List<int> _payments = [];
+
+        public Ledger() => View = _payments.AsReadOnly();
+
+        public IReadOnlyList<int> View { get; }
     }
 
     private sealed class Hidden

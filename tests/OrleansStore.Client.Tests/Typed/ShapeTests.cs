@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Client.Typed;
@@ -8,15 +7,42 @@ using OrleansStore.Client.Typed;
 namespace OrleansStore.Client.Tests.Typed;
 
 /// <summary>The rules of typed values hold for every shape of class, with the default options, with a generated context, and as in a trimmed program.</summary>
-/// <remarks><c>Shapes.json</c> has the JSON that releases 0.6 and 0.7 wrote, and what they read from it. A member is missing where they threw.</remarks>
+/// <remarks><c>Shapes.json</c> has the JSON that releases 0.6, 0.7 and 0.8 wrote. A release is missing if its put threw.</remarks>
 [Trait("Category", "Unit")]
 public sealed class ShapeTests
 {
     private static readonly JsonNode Released = JsonNode.Parse(typeof(ShapeTests).Assembly.GetManifestResourceStream("Shapes.json")!)!;
 
-    // These lose state or cannot be read. Without reflection, so does every shape whose sample release 0.6 did not read back whole.
-    private static readonly string[] Refused = ["SpreadGetter", "FilteringGetter", "HiddenSum", "SettableInterface", "UnboundConstructor"];
-    private static readonly string[] WithEvents = ["EmptyEvents", "EventsWithMembers", "AbstractEvents", "CountedEvents"];
+    // A put of these would lose state, or could not be read. Each has the member that the error names.
+    private static readonly Dictionary<string, string> Refused = new()
+    {
+        ["EmptyEvents"] = "Event",
+        ["EventsWithMembers"] = "Event",
+        ["AbstractEvents"] = "Events|Dog",
+        ["CountedEvents"] = "Event",
+        ["SettableInterface"] = "Last|Placed",
+        ["UnboundConstructor"] = "UnboundConstructor",
+        ["FilteringGetter"] = "Sizes",
+        ["ReversingGetter"] = "Steps",
+        ["ScalingGetter"] = "Price",
+        ["HiddenSum"] = "Sum",
+        ["OtherFieldName"] = "Lines",
+        ["OtherFlagName"] = "IsFrozen",
+        ["SlicedBase"] = "Price",
+        ["SlicedList"] = "Title",
+        ["Folder"] = "Parent",
+        ["Gated"] = "Gate",
+        ["Waiting"] = "Result",
+        ["ServiceField"] = "Order",
+        ["EncodingField"] = "Text",
+    };
+
+    // A trimmed program cannot reach private setters and fields, so it accepts only these.
+    private static readonly string[] NeedNoReflection =
+    [
+        "Settable", "Positional", "PublicField", "IncludedField", "DelegateField", "PrivateState", "Extended", "IgnoredEvents", "Computed", "Cached",
+        "Expiring", "Alias", "LooseAlias", "FieldOfTwoMembers", "SharedSet", "SharedView",
+    ];
 
     public enum Mode
     {
@@ -55,64 +81,32 @@ public sealed class ShapeTests
     public void Setter_WinsOverAnAlias(string json) => Assert.All(
         Enum.GetValues<Mode>(), mode => Assert.Equal(("new", "new"), (Read<Shapes.Alias>(mode, json).Login, Read<Shapes.LooseAlias>(mode, json).Login)));
 
-    [Fact]
-    public void Update_KeepsDroppedMembersWithTheirElements_OrThrows()
-    {
-        var serializer = Of<Shapes.Nested>(Mode.Trimmed);
-        var stored = """{"carts":[{"lines":["tea"]}],"ByName":{"a":{"Lines":["cake"]},"b":{"Lines":["jam"]}}}"""u8.ToArray();
-        var read = serializer.Deserialize(stored);
-
-        var updated = serializer.ToBytes(read with { ByName = new() { ["b"] = read.ByName["b"] } }, stored);
-
-        Assert.Equal("""{"Carts":[{"Lines":["tea"]}],"ByName":{"b":{"Lines":["jam"]}}}""", Encoding.UTF8.GetString(updated.Span));
-
-        var list = new JsonValueSerializer<List<Shapes.Cart>>(ListOfCarts()) { Codec = new(ListOfCarts(), mayReflect: false) };
-        var carts = list.Deserialize("""[{"Name":"a","Lines":[],"Paid":1},{"Name":"b","Lines":[],"Paid":2}]"""u8);
-        carts.Reverse();
-        carts[1].Name = "c";
-        Assert.Equal("""[{"Name":"b","Lines":[],"Paid":2},{"Name":"c","Lines":[],"Paid":1}]""", Encoding.UTF8.GetString(list.ToBytes(carts).Span));
-        carts.Add(new());
-        Assert.Contains("Cart.Paid", Assert.Throws<NotSupportedException>(() => list.ToBytes(carts)).Message);
-
-        static JsonTypeInfo<List<Shapes.Cart>> ListOfCarts() =>
-            (JsonTypeInfo<List<Shapes.Cart>>)JsonSerializerOptions.Default.GetTypeInfo(typeof(List<Shapes.Cart>));
-    }
-
-    [Fact]
-    public void FieldWithACycle_IsSkipped_AndTheOthersAreStored() => Assert.Equal(
-        """{"Children":[{"Children":[],"Note":"child"}],"Parent":null,"Note":null}""",
-        Encoding.UTF8.GetString(Of<Shapes.Folder>(Mode.Reflection).ToBytes((Shapes.Folder)Shapes.Samples["Folder"]()).Span));
-
     private static void Check<T>(string name, T sample, Mode mode)
     {
         var serializer = Of<T>(mode);
-        var (sixth, seventh) = (Released[name]!["0.6"]!, Released[name]!["0.7"]!);
-        foreach (var release in ((JsonNode[])[sixth, seventh]).Where(each => each["wrote"] is not null && (each["read"] ?? sixth["read"]) is not null))
+        var isRefused = Refused.ContainsKey(name) || (mode == Mode.Trimmed && !NeedNoReflection.Contains(name));
+        foreach (var stored in Released[name]!.AsObject().Select(static release => release.Value!))
         {
-            // What was read stays readable, and an update that changes nothing keeps the record. Other options than the default ones have no fields.
-            var stored = Encoding.UTF8.GetBytes(release["wrote"]!.ToJsonString());
-            var read = serializer.Deserialize(stored);
-            if (release == seventh && mode != Mode.Trimmed && release["read"] is { } whole)
-            {
-                AssertHas(whole, JsonSerializer.SerializeToNode(read));
-            }
-
-            var expected = mode == Mode.Reflection && release["read"] is not null ? release["wrote"] : sixth["wrote"];
-            AssertHas(expected, JsonNode.Parse(serializer.ToBytes(read, stored).Span));
-            AssertHas(typeof(T).IsValueType ? null : expected, JsonNode.Parse(serializer.ToBytes(read).Span));
+            var error = Record.Exception(() => AssertHas(stored, RoundTrip(Encoding.UTF8.GetBytes(stored.ToJsonString()))));
+            Assert.True(error is null || (isRefused && error is NotSupportedException && NamesAttribute(error)), $"{error}");
         }
 
-        var isLossy = mode == Mode.Trimmed && !JsonNode.DeepEquals(sixth["wrote"], sixth["read"]) && !WithEvents.Contains(name);
-        if (Refused.Contains(name) || isLossy)
+        if (isRefused)
         {
-            Assert.Throws<NotSupportedException>(() => serializer.ToBytes(sample));
-            return;
+            var error = Assert.Throws<NotSupportedException>(() => serializer.ToBytes(sample));
+            Assert.True(NamesAttribute(error), error.Message);
+            Assert.Matches(Refused.GetValueOrDefault(name, @"\w\.\w+ shows"), error.Message);
+        }
+        else
+        {
+            var written = serializer.ToBytes(sample).ToArray();
+            AssertHas(Released[name]!["0.8"] ?? Released[name]!["0.6"], JsonNode.Parse(written));
+            Assert.True(JsonNode.DeepEquals(JsonNode.Parse(written), RoundTrip(written)));
         }
 
-        var written = serializer.ToBytes(sample);
-        var copy = JsonSerializer.SerializeToNode(serializer.Deserialize(written.Span));
-        AssertHas(mode == Mode.Reflection && seventh["read"] is not null ? seventh["wrote"] : sixth["wrote"], JsonNode.Parse(written.Span));
-        AssertHas(WithEvents.Contains(name) ? null : sixth["wrote"], copy);
+        JsonNode? RoundTrip(byte[] json) => JsonNode.Parse(serializer.ToBytes(serializer.Deserialize(json)).Span);
+
+        static bool NamesAttribute(Exception error) => error.Message.Contains("[Json", StringComparison.Ordinal);
     }
 
     /// <summary>Asserts that JSON has all expected members, if there are any. It may have more.</summary>
@@ -133,6 +127,6 @@ public sealed class ShapeTests
     private static JsonValueSerializer<T> Of<T>(Mode mode)
     {
         var generated = (JsonTypeInfo<T>)Shapes.ShapeJson.Default.GetTypeInfo(typeof(T))!;
-        return mode == Mode.Reflection ? JsonValueSerializer<T>.ByReflection(null) : new(generated) { Codec = new(generated, mode == Mode.Generated) };
+        return mode == Mode.Reflection ? JsonValueSerializer<T>.ByReflection(null) : new(generated) { MayReflect = mode == Mode.Generated };
     }
 }

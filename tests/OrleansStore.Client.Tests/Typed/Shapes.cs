@@ -59,6 +59,15 @@ internal static partial class Shapes
         [nameof(Money)] = () => Money.Of(3),
         [nameof(Nested)] = () => new Nested([new() { Lines = { "tea" } }], new() { ["a"] = new() { Lines = { "cake" } } }),
         [nameof(Covered)] = () => Changed(new Covered(), static sample => sample.Change()),
+        [nameof(OtherFieldName)] = () => Changed(new OtherFieldName(), static sample => sample.Change()),
+        [nameof(OtherFlagName)] = () => Changed(new OtherFlagName(), static sample => sample.Change()),
+        [nameof(ScalingGetter)] = () => Changed(new ScalingGetter(), static sample => sample.Change()),
+        [nameof(ReversingGetter)] = () => Changed(new ReversingGetter(), static sample => sample.Change()),
+        [nameof(Expiring)] = () => new Expiring { Ends = DateTimeOffset.UnixEpoch },
+        [nameof(CapturedParameter)] = () => new CapturedParameter(3),
+        [nameof(FieldOfTwoMembers)] = () => new FieldOfTwoMembers { Email = "old" },
+        [nameof(MemberPrefix)] = () => Changed(new MemberPrefix(), static sample => sample.Change()),
+        [nameof(SlicedList)] = () => new SlicedList { Title = "a" },
     };
 
     private static T Changed<T>(T sample, Action<T> change)
@@ -469,6 +478,90 @@ internal static partial class Shapes
         public void Change() => _lines.Add("tea");
     }
 
+    internal sealed class OtherFieldName
+    {
+        private readonly List<string> _items = [];
+
+        public IReadOnlyList<string> Lines => _items;
+
+        public void Change() => _items.Add("tea");
+    }
+
+    internal sealed class OtherFlagName
+    {
+        private bool _frozen;
+
+        public bool IsFrozen => _frozen;
+
+        public void Change() => _frozen = true;
+    }
+
+    internal sealed class ScalingGetter
+    {
+        private int _price;
+
+        public int Price => 2 * _price;
+
+        public void Change() => _price = 3;
+    }
+
+    internal sealed class ReversingGetter
+    {
+        private readonly List<int> _steps = [];
+
+        public IEnumerable<int> Steps => Enumerable.Reverse(_steps);
+
+        public void Change() => _steps.AddRange(1, 2);
+    }
+
+    internal sealed class Expiring
+    {
+        private readonly string _salt = "s";
+
+        public DateTimeOffset Ends { get; set; }
+
+        public bool IsValid => Ends > DateTimeOffset.UtcNow;
+
+        public string Sign() => _salt;
+    }
+
+    internal readonly struct CapturedParameter(int cents)
+    {
+        public int Cents => cents;
+    }
+
+    internal sealed class FieldOfTwoMembers
+    {
+        private string _login = "";
+
+        public string Email { get => _login; set => _login = value.Trim(); }
+
+        public string Login => _login;
+    }
+
+    internal sealed class MemberPrefix
+    {
+        private readonly HashSet<int> m_Sizes = [];
+
+        public IReadOnlySet<int> Sizes => m_Sizes;
+
+        public void Change() => m_Sizes.Add(4);
+    }
+
+    internal sealed class SlicedList : List<int>
+    {
+        public string? Title { get; set; }
+    }
+
+    [JsonSerializable(typeof(OtherFieldName))]
+    [JsonSerializable(typeof(OtherFlagName))]
+    [JsonSerializable(typeof(ScalingGetter))]
+    [JsonSerializable(typeof(ReversingGetter))]
+    [JsonSerializable(typeof(Expiring))]
+    [JsonSerializable(typeof(CapturedParameter))]
+    [JsonSerializable(typeof(FieldOfTwoMembers))]
+    [JsonSerializable(typeof(MemberPrefix))]
+    [JsonSerializable(typeof(SlicedList))]
     [JsonSerializable(typeof(Settable))]
     [JsonSerializable(typeof(Positional))]
     [JsonSerializable(typeof(GetOnlyList))]

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansStore.Client.Typed;
 
 namespace OrleansStore.Client.Tests.Typed;
 
@@ -28,11 +29,9 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
         var deleted = await _counters.UpdateAsync(_key, _ => Change<Counter>.Delete);
         var again = await _counters.UpdateAsync(_key, _ => Change<Counter>.Delete);
 
-        Assert.Equal(new Counter(1), Assert.IsType<UpdateOutcome<Counter>.Applied>(created).Item!.Value);
-        Assert.Equal(read, Assert.IsType<UpdateOutcome<Counter>.Applied>(changed).Item);
-        Assert.Equal(read, Assert.IsType<UpdateOutcome<Counter>.Unchanged>(left).Item);
-        Assert.Null(Assert.IsType<UpdateOutcome<Counter>.Applied>(deleted).Item);
-        Assert.Null(Assert.IsType<UpdateOutcome<Counter>.Unchanged>(again).Item);
+        Assert.Equal(new Counter(1), created?.Value);
+        Assert.Equal(new Counter(2), read?.Value);
+        Assert.Equal([read, read, null, null], [changed, left, deleted, again]);
         Assert.Null(await _counters.GetAsync(_key));
     }
 
@@ -56,7 +55,7 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
             return new Counter((item?.Value.Count ?? 0) + 1);
         });
 
-        Assert.Equal(new Counter(11), outcome.ThrowIfUnknown()!.Value);
+        Assert.Equal(new Counter(11), outcome!.Value);
         Assert.Equal(2, rounds);
     }
 
@@ -67,8 +66,7 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
 
         var outcome = await _counters.UpdateAsync(_key, item => new Counter((item?.Value.Count ?? 0) + 1));
 
-        Assert.IsType<UpdateOutcome<Counter>.Applied>(outcome);
-        Assert.Equal(outcome.ThrowIfUnknown(), await _counters.GetAsync(_key));
+        Assert.Equal(outcome, await _counters.GetAsync(_key));
         Assert.Equal(1, (await _counters.GetAsync(_key))!.Value.Count);
     }
 
@@ -87,13 +85,13 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
 
             lost = true;
             (late, lateWrite) = (new WriteOptions { IdempotencyKey = TestKeys.Unique() + "late" }, transaction);
-            return Task.FromResult<WriteOutcome?>(new WriteOutcome.Unknown(RequestId.ForKey(late.IdempotencyKey!)));
+            throw new OutcomeUnknownException(RequestId.ForKey(late.IdempotencyKey!));
         };
 
         var outcome = await _counters.UpdateAsync(_key, item => new Counter((item?.Value.Count ?? 0) + 1));
         var e = await Assert.ThrowsAsync<StoreException>(async () => await _real.CommitAsync(lateWrite!, late));
 
-        Assert.Equal(1, outcome.ThrowIfUnknown()!.Value.Count);
+        Assert.Equal(1, outcome!.Value.Count);
         Assert.Equal(ErrorCode.RequestExpired, e.Code);
         Assert.Equal(1, (await _counters.GetAsync(_key))!.Value.Count);
     }
@@ -112,10 +110,9 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
             _ => throw new ObjectDisposedException("store"),
         };
 
-        var outcome = await _counters.UpdateAsync(_key, _ => new Counter(1));
+        var unknown = await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await _counters.UpdateAsync(_key, _ => new Counter(1)));
 
-        Assert.NotEqual(RequestId.None, Assert.IsType<UpdateOutcome<Counter>.Unknown>(outcome).RequestId);
-        Assert.Equal(ErrorCode.OutcomeUnknown, Assert.Throws<StoreException>(() => outcome.ThrowIfUnknown()).Code);
+        Assert.Equal(OutcomeStatus.Applied, (await _real.GetOutcomeAsync(unknown.Key, unknown.RequestId)).Status);
     }
 
     [Fact]
@@ -136,12 +133,12 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
         _faulty.OnCommit = (_, _) =>
         {
             writes++;
-            return Task.FromResult<WriteOutcome?>(new WriteOutcome.Unknown(RequestId.ForKey(TestKeys.Unique() + "lost")));
+            throw new OutcomeUnknownException(RequestId.ForKey(TestKeys.Unique() + "lost"));
         };
 
         var e = await Assert.ThrowsAsync<StoreException>(async () => await _counters.UpdateAsync(_key, _ => new Counter(1)));
 
-        Assert.Equal((ErrorCode.Unavailable, true, UpdateOutcome<Counter>.MaxLostWrites), (e.Code, e.IsTransient, writes));
+        Assert.Equal((ErrorCode.Unavailable, true, UpdateLoop<Counter>.MaxLostWrites), (e.Code, e.IsTransient, writes));
         Assert.Null(await _counters.GetAsync(_key));
     }
 
@@ -152,9 +149,20 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
         List<ReadConsistency?> requested = [];
         _faulty.OnGet = options => requested.Add(options?.Consistency);
 
-        (await _faulty.StartSession().As(TestJson.Default.Counter).UpdateAsync(_key, _ => Change<Counter>.None)).ThrowIfUnknown();
+        await _faulty.StartSession().As(TestJson.Default.Counter).UpdateAsync(_key, _ => Change<Counter>.None);
 
         Assert.Equal([ReadConsistency.Linearizable], requested);
+    }
+
+    [Fact]
+    public async Task Update_KeepsTheMembersOfANewerProgram_AlsoInATransaction()
+    {
+        await _real.PutAsync(_key, """{"Count":1,"Owner":"ada"}"""u8.ToArray());
+
+        await _counters.UpdateAsync(_key, item => new Counter(item!.Value.Count + 1));
+        await _real.TransactAsync(async tx => await tx.AsJson<Counter>().UpdateAsync(_key, new Counter(3)));
+
+        Assert.Equal("""{"Count":3,"Owner":"ada"}""", (await _real.GetAsync(_key))?.GetText());
     }
 
     [Fact]
@@ -196,5 +204,5 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
     public void Dispose() => _real.Dispose();
 
     private async Task<WriteOutcome?> LoseTheAnswerAsync(Transaction transaction, WriteOptions? options) =>
-        new WriteOutcome.Unknown((await _real.CommitAsync(transaction, options)).RequestId);
+        throw new OutcomeUnknownException((await _real.CommitAsync(transaction, options)).RequestId);
 }

@@ -33,7 +33,7 @@ public sealed class CallbackGrain(IStoreRouter router) : Grain, ICallbackGrain
         };
 
         await store.TransactAsync(tx => tx.AsJson<int>().UpdateAsync(key, UseContext()));
-        (await store.AsJson<int>().UpdateAsync(key, _ => UseContext())).ThrowIfUnknown();
+        await store.AsJson<int>().UpdateAsync(key, _ => UseContext());
         return roundsInContext;
 
         int UseContext()

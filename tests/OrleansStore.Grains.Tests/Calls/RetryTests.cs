@@ -28,9 +28,7 @@ public sealed class RetryTests
     {
         var router = new ScriptedRouter(() => throw new TimeoutException(), () => new WriteResult(WriteStatus.Unavailable, Revision.None));
 
-        var outcome = await Store(router, timeoutMs: 200, new SteppedTime()).PutTextAsync("a", "1");
-
-        Assert.IsType<WriteOutcome.Unknown>(outcome);
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await Store(router, timeoutMs: 200, new SteppedTime()).PutTextAsync("a", "1"));
     }
 
     [Fact]
@@ -38,9 +36,7 @@ public sealed class RetryTests
     {
         var router = new ScriptedRouter(() => throw new NotSupportedException("a bug"), () => new WriteResult(WriteStatus.Unavailable, Revision.None));
 
-        var outcome = await Store(router, timeoutMs: 200, new SteppedTime()).PutTextAsync("a", "1");
-
-        Assert.IsType<WriteOutcome.Unknown>(outcome);
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await Store(router, timeoutMs: 200, new SteppedTime()).PutTextAsync("a", "1"));
         Assert.True(router.Calls > 1, "It was not sent again.");
     }
 
@@ -88,7 +84,7 @@ public sealed class RetryTests
     {
         var router = new ScriptedRouter(() => throw new TimeoutException(), () => new WriteResult(WriteStatus.RequestExpired, Revision.None));
 
-        Assert.IsType<WriteOutcome.Unknown>(await Store(router).PutTextAsync("a", "1"));
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await Store(router).PutTextAsync("a", "1"));
     }
 
     [Fact]

@@ -93,14 +93,16 @@ internal sealed class PairLoad : IAsyncDisposable
         for (var value = 1L; !_isStopping; value++)
         {
             _attempted[key] = value;
-            var outcome = await _stores[(int)((key + value) % _stores.Count)].PutTextAsync($"{_prefix}{key}", value.ToString(CultureInfo.InvariantCulture));
-            if (outcome is WriteOutcome.Unknown)
+            try
+            {
+                await _stores[(int)((key + value) % _stores.Count)].PutTextAsync($"{_prefix}{key}", value.ToString(CultureInfo.InvariantCulture));
+            }
+            catch (OutcomeUnknownException)
             {
                 // It may be there, or come yet; the next value is larger.
                 continue;
             }
 
-            outcome.ThrowIfNotApplied();
             _acknowledged[key] = value;
             Interlocked.Increment(ref _writes);
             var gap = Stopwatch.GetElapsedTime(last).Ticks;

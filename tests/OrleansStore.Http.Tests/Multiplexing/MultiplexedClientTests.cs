@@ -179,7 +179,7 @@ public sealed class MultiplexedClientTests
             throw new StoreException(ErrorCode.Forbidden, "No.");
         };
 
-        Assert.IsType<WriteOutcome.Unknown>(await store.PutAsync("a", "1"));
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await store.PutAsync("a", "1"));
     }
 
     [Fact]

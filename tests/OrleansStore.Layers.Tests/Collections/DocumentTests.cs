@@ -42,10 +42,11 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
         cyclic.Parent = cyclic;
 
         await baskets.UpdateAsync("1", basket => basket with { Name = "b" });
-        await baskets.PutAsync("2", cyclic);
+        var refusal = await Assert.ThrowsAsync<NotSupportedException>(async () => await baskets.PutAsync("2", cyclic));
 
         Assert.Equal("""{"Name":"b","Lines":["tea"],"Parent":null}""", await _store.GetTextAsync("baskets/@doc/1"));
-        Assert.Equal("c", (await baskets.GetAsync("2"))!.Value.Name);
+        Assert.Matches(@"\$\.Parent.*\[JsonIgnore\]", refusal.Message);
+        Assert.Null(await baskets.GetAsync("2"));
     }
 
     [Fact]
@@ -191,9 +192,13 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
         var carts = await _store.OpenCollectionAsync<Cart>("carts");
 
         await carts.UpdateAsync("1", cart => cart with { Lines = [cart.Lines[2], cart.Lines[1]] });
-        await carts.UpdateAsync("1", cart => new Cart(null, [cart.Lines[0], new Line("w")]));
+        var unsure = await Assert.ThrowsAsync<NotSupportedException>(
+            async () => await carts.UpdateAsync("1", cart => new Cart(null, [cart.Lines[0], new Line("w")])));
+        await carts.UpdateAsync("1", cart => new Cart(null, [.. cart.Lines, new Line("w")]));
 
-        Assert.Equal("""{"Owner":null,"Lines":[{"Item":"z","n":3},{"Item":"w","n":2}],"extra":[1.50]}""", await _store.GetTextAsync("carts/@doc/1"));
+        Assert.Contains("$.Lines[1].n", unsure.Message);
+        Assert.Equal(
+            """{"Owner":null,"Lines":[{"Item":"z","n":3},{"Item":"y","n":2},{"Item":"w"}],"extra":[1.50]}""", await _store.GetTextAsync("carts/@doc/1"));
         Assert.Null(await carts.UpdateAsync("2", cart => cart));
     }
 

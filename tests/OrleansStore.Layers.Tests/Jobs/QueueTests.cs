@@ -190,7 +190,7 @@ public sealed class QueueTests : IClassFixture<LayerStore>
         {
             var id = $"{Guid.NewGuid():N}";
             var outcome = isApplied || ++commits != 2 ? await _store.CommitAsync(transaction, new() { IdempotencyKey = id }) : null;
-            return isApplied || outcome is null ? new WriteOutcome.Unknown(RequestId.ForKey(id)) : outcome;
+            return isApplied || outcome is null ? throw new OutcomeUnknownException(RequestId.ForKey(id)) : outcome;
         };
         lossy.OnOutcome = _ => Task.FromResult(isApplied ? null : (OutcomeResult?)new OutcomeResult(OutcomeStatus.NeverApplied, default));
 

@@ -47,6 +47,7 @@ public abstract class RangeBehaviour
 
         Assert.Equal((1, cake), (soldOut.FailedStep, soldOut.Key?.GetText()));
         Assert.Contains($"step 1 would leave its bounds for key '{cake}'", Assert.Throws<StoreException>(soldOut.ThrowIfNotApplied).Message);
+        Assert.Equal(ErrorCode.OutOfRange, (await Assert.ThrowsAsync<StoreException>(async () => await Store.IncrementAsync(tea, long.MaxValue))).Code);
         Assert.Contains($"'{tea}'", Assert.Throws<StoreException>(() => batch.ThrowIfNotApplied()).Message);
         Assert.Contains($"'{tea}'", (await Assert.ThrowsAsync<StoreException>(writes.ThrowIfNotApplied)).Message);
     }

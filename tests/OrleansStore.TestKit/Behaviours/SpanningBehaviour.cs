@@ -92,7 +92,7 @@ public abstract class SpanningBehaviour : StoreBehaviour
         var faulty = new FaultyStore(Store)
         {
             OnCommit = async (transaction, options) =>
-                transaction.IsReadOnly ? null : new WriteOutcome.Unknown((await Store.CommitAsync(transaction, options)).RequestId),
+                transaction.IsReadOnly ? null : throw new OutcomeUnknownException((await Store.CommitAsync(transaction, options)).RequestId),
         };
 
         await faulty.TransactAsync(async tx => tx.In(Other).Put(_key, (await tx.In(Other).GetAsync(_key))?.GetText() + "x"));

@@ -22,7 +22,7 @@ public abstract partial class StoreBehaviour
         {
             case "update":
                 var outcome = await Store.AsJson<int>().UpdateAsync(Key("kept"), item => item!.Value + 1);
-                Assert.Equal(await Store.AsJson<int>().GetAsync(Key("kept")), outcome.ThrowIfUnknown());
+                Assert.Equal(await Store.AsJson<int>().GetAsync(Key("kept")), outcome);
                 break;
             case "transaction":
                 await Store.TransactAsync(async tx =>
@@ -67,7 +67,7 @@ public abstract partial class StoreBehaviour
 
         async Task<(DateTimeOffset? ExpiresAt, LeaseId? Lease, uint Flags)> ApplyAsync(Change<int> change)
         {
-            (await Store.AsJson<int>().UpdateAsync(Key("set"), _ => change)).ThrowIfUnknown();
+            await Store.AsJson<int>().UpdateAsync(Key("set"), _ => change);
             var item = (await Store.GetAsync(Key("set")))!;
             return (item.ExpiresAt, item.Lease, item.Flags);
         }
@@ -86,7 +86,7 @@ public abstract partial class StoreBehaviour
             return null;
         };
 
-        var written = (await faulty.AsJson<int>().UpdateAsync(Key("ending"), item => (item?.Value ?? 0) + 1)).ThrowIfUnknown()!;
+        var written = (await faulty.AsJson<int>().UpdateAsync(Key("ending"), item => (item?.Value ?? 0) + 1))!;
 
         Assert.Equal((1, null, 0u), (written.Value, written.Lease, written.Flags));
     }

@@ -493,7 +493,7 @@ public abstract partial class StoreBehaviour
         {
             for (var i = 0; i < each; i++)
             {
-                (await counter.UpdateAsync(Key("n"), item => new Counter((item?.Value.Count ?? 0) + 1))).ThrowIfUnknown();
+                await counter.UpdateAsync(Key("n"), item => new Counter((item?.Value.Count ?? 0) + 1));
             }
         }));
 

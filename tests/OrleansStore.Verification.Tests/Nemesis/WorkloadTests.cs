@@ -150,7 +150,7 @@ public sealed class WorkloadTests
         Assert.Equal((WorkStatus.Applied, 7UL, OperationOutcome.Created), (applied.Status, applied.Revision, applied.Outcome));
         Assert.Equal(WorkStatus.Missing, WorkAnswer.Apply(put, new WriteOutcome.Applied(id, new Revision(7), 2, [OperationOutcome.Missing])).Status);
         Assert.Equal(WorkStatus.Rejected, WorkAnswer.Apply(put, new WriteOutcome.PreconditionFailed(id, 0)).Status);
-        var unknown = WorkAnswer.Apply(put, new WriteOutcome.Unknown(id));
+        var unknown = WorkAnswer.Apply(put, (WriteOutcome?)null);
         Assert.Equal((WorkStatus.Unknown, (byte)ErrorCode.OutcomeUnknown, false), (unknown.Status, unknown.Error, unknown.IsAnswered));
 
         var settled = WorkAnswer.Apply(unknown,

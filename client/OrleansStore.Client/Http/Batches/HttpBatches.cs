@@ -104,9 +104,17 @@ internal sealed class HttpBatches(CallEnvironment environment, WriteTickets tick
     private async ValueTask<PutManyCall> SendAsync(PutBatch batch, CallOptions options, CancellationToken cancellationToken)
     {
         PutManyCall? call = null;
-        _ = await tickets.CommitAsync(null, options.Timeout, (ticket, left) =>
-            new HttpAttempts<WriteOutcome>(environment, call = new PutManyCall(batch, ticket), options.Seen)
-                .RunAsync(options.Timeout is null ? null : left, timeToLive: null, cancellationToken)).ConfigureAwait(false);
+        try
+        {
+            await tickets.CommitAsync(null, options.Timeout, (ticket, left) =>
+                new HttpAttempts<WriteOutcome>(environment, call = new PutManyCall(batch, ticket), options.Seen)
+                    .RunAsync(options.Timeout is null ? null : left, timeToLive: null, cancellationToken)).ConfigureAwait(false);
+        }
+        catch (OutcomeUnknownException)
+        {
+            // The results of the call say which puts this concerns.
+        }
+
         return call!;
     }
 }

@@ -9,7 +9,7 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Batches;
 
-/// <summary>Puts many records under one request id. Its own outcome says only whether any put has an unknown outcome; see <see cref="Results"/>.</summary>
+/// <summary>Puts many records under one request id. It throws only if a put has an unknown outcome. <see cref="Results"/> has the rest.</summary>
 /// <remarks>
 /// A retry has only the puts without a definite result. The puts of one bucket always succeed or fail together, so each bucket gets the same content again.
 /// </remarks>
@@ -135,13 +135,14 @@ internal sealed class PutManyCall(PutBatch batch, WriteTicket ticket) : StoreCal
     {
         // A failed guard is decided in the log, so it applies to all attempts.
         ErrorCode.PreconditionFailed => isOwn ? new PutResult(new WriteOutcome.PreconditionFailed(ticket.Id, failedGuard: 0)) : null,
-        _ when WriteTicket.IsUnknown(mayBeUnderWay, error) => new PutResult(new WriteOutcome.Unknown(ticket.Id, error)),
+        _ when WriteTicket.IsUnknown(mayBeUnderWay, error) => new PutResult(ticket.GiveUp(mayBeUnderWay, error)),
 
         // A single put renews its token and its session, and works with an older server.
         ErrorCode.NotFound or ErrorCode.RequestExpired or ErrorCode.Unauthenticated when !error.IsTransient => null,
         _ => !isOwn && PutResult.IsOfOnePut(error) ? null : new PutResult(error),
     };
 
-    private WriteOutcome Summarize() => Array.Find(Results, static result => result?.Outcome is WriteOutcome.Unknown)?.Outcome
-        ?? new WriteOutcome.Applied(ticket.Id, Revision.None, durableCopies: 0, operations: []);
+    private WriteOutcome.Applied Summarize() => Results.Select(static result => result?.Error).OfType<OutcomeUnknownException>().FirstOrDefault() is { } unknown
+        ? throw unknown
+        : new(ticket.Id, Revision.None, durableCopies: 0, operations: []);
 }

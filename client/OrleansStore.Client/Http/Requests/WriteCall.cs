@@ -45,7 +45,7 @@ internal abstract class WriteCall(WriteTicket ticket, int guards) : StoreCall<Wr
         return message;
     }
 
-    public sealed override WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault) => ticket.GiveUp(mayBeUnderWay, fault);
+    public sealed override WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault) => throw ticket.GiveUp(mayBeUnderWay, fault);
 
     protected abstract HttpRequestMessage CreateMessageWithoutId(Endpoint endpoint);
 

@@ -124,9 +124,8 @@ internal sealed class WatchEndCheck(OwnCluster cluster, NemesisOptions options, 
         var revision = Revision.None;
         for (var i = 0; i < count; i++)
         {
-            await RetryAsync(async () => revision = await store.PutAsync(Key, new byte[1]).ConfigureAwait(false) is WriteOutcome.Applied applied
-                ? applied.Revision
-                : throw new StoreException(ErrorCode.Unavailable, "A write was not applied.", isTransient: true)).ConfigureAwait(false);
+            await RetryAsync(async () => revision = (await store.PutAsync(Key, new byte[1]).ConfigureAwait(false)).ThrowIfNotApplied().Revision)
+                .ConfigureAwait(false);
         }
 
         return revision;
@@ -141,7 +140,7 @@ internal sealed class WatchEndCheck(OwnCluster cluster, NemesisOptions options, 
                 await step().ConfigureAwait(false);
                 return;
             }
-            catch (StoreException failure) when (failure.IsTransient && clock.Now < deadline)
+            catch (StoreException failure) when ((failure.IsTransient || failure is OutcomeUnknownException) && clock.Now < deadline)
             {
                 // The processes may still be starting.
             }

@@ -74,10 +74,10 @@ internal sealed class AccountMover(HttpStore store, string prefix, SplitMix64 ra
         var (from, amount) = (random.Next(AccountCount), 1 + random.Next(100));
         var to = (from + 1 + random.Next(AccountCount - 1)) % AccountCount;
 
-        // An unknown outcome needs no handling, because the transfer is atomic either way.
-        var outcome = await store.Transact().Increment(KeyOf(from), -amount).Increment(KeyOf(to), amount)
+        // The transfer is atomic, so the sum is right whether or not it fails.
+        await store.Transact().Increment(KeyOf(from), -amount).Increment(KeyOf(to), amount)
             .CommitAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        Transfers += outcome is WriteOutcome.Applied ? 1 : 0;
+        Transfers++;
     }
 
     private StoreKey KeyOf(int account) => StoreKey.FromText($"{prefix}{account}");

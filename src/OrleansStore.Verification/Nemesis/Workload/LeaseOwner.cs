@@ -69,6 +69,10 @@ internal sealed class LeaseOwner(HttpStore store, string prefix, SplitMix64 rand
                 records.Add(key);
             }
         }
+        catch (OutcomeUnknownException)
+        {
+            // The record may not exist, so it is not checked. The lease continues.
+        }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.LeaseEnded)
         {
             Expect(false, lease, believedUntil, "a put reported that it had ended");

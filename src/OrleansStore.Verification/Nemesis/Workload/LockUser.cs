@@ -77,6 +77,10 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
                     tenure.Writes.Add(applied.Revision.Value);
                 }
             }
+            catch (OutcomeUnknownException)
+            {
+                // The write has no revision to check. The tenure continues.
+            }
             catch (StoreException refusal) when (refusal.Code == ErrorCode.LockLost)
             {
                 Lose(token, tenure, "a write");

@@ -6,8 +6,8 @@ namespace OrleansStore.Verification.Nemesis.Workload;
 /// <summary>Translates results of the client library into operation records. Pure.</summary>
 internal static class WorkAnswer
 {
-    /// <summary>Returns the record of a write, updated with its result.</summary>
-    public static OperationRecord Apply(OperationRecord operation, WriteOutcome outcome)
+    /// <summary>Returns the record of a write, updated with its result, which is null if the outcome is unknown.</summary>
+    public static OperationRecord Apply(OperationRecord operation, WriteOutcome? outcome)
     {
         switch (outcome)
         {
