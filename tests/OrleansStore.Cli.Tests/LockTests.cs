@@ -42,11 +42,15 @@ public sealed class LockTests(StoreFixture real) : IClassFixture<StoreFixture>
     [LinuxFact]
     public async Task Command_IsEnded_WhenTheLockIsLost()
     {
-        using var store = real.Connect();
-        var running = _ostore.RunAsync("lock", _name, "--ttl", "1s", "--timeout", "60s", "--", "sleep", "600");
-        await Until.TrueAsync("the lock is held or has expired", async () => await store.FindLockAsync(_name) is not null || running.IsCompleted);
         using var http = new HttpClient();
-        await http.DeleteAsync(new Uri(real.Addresses[0], $"/v1/locks/{Uri.EscapeDataString(_name)}?force=true"));
+        using var folder = new TestFolder();
+        var started = Path.Combine(folder.Path, "started");
+        var running = _ostore.RunAsync("lock", _name, "--ttl", "1s", "--timeout", "60s", "--", "sh", "-c", $"touch '{started}'; exec sleep 600");
+
+        // A lock that is taken away before the command starts is acquired again.
+        await Until.TrueAsync("the command runs or its lock has expired", () => File.Exists(started) || running.IsCompleted);
+        await Until.TrueAsync("the lock is released", async () =>
+            (int)(await http.DeleteAsync(new Uri(real.Addresses[0], $"/v1/locks/{Uri.EscapeDataString(_name)}?force=true"))).StatusCode < 500);
         Assert.Contains("lock was lost", (await running).Ends(ExitCode.PreconditionFailed).Errors);
     }
 

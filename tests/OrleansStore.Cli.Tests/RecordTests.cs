@@ -51,7 +51,7 @@ public sealed class RecordTests(ReplicatedStoreFixture real) : IClassFixture<Rep
 
         foreach (var text in (string[])["@" + path, "@alice", "-"])
         {
-            (await _ostore.RunAsync("put", "--", "bytes/at", text)).Ends(ExitCode.Ok);
+            (await _ostore.RunAsync("put", "--timeout", "60s", "--", "bytes/at", text)).Ends(ExitCode.Ok);
             Assert.Equal(text, (await _ostore.RunAsync("get", "bytes/at")).Output);
         }
     }

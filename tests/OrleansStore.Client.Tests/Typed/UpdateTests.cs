@@ -31,7 +31,7 @@ public sealed class UpdateTests : IDisposable, IClassFixture<StoreFixture>
 
         Assert.Equal(new Counter(1), created?.Value);
         Assert.Equal(new Counter(2), read?.Value);
-        Assert.Equal([read, read, null, null], [changed, left, deleted, again]);
+        Assert.Equal((read, read, null, null), (changed, left, deleted, again));
         Assert.Null(await _counters.GetAsync(_key));
     }
 
