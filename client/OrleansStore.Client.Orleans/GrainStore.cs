@@ -52,13 +52,15 @@ public sealed class GrainStore : IStore, ILockSource, ILeaseSource, IForwardingS
             throw new ArgumentException(string.Join(' ', errors), nameof(options));
         }
 
-        _client = new RouterClient(new RouterSource(router, options, time), new RetryLoop(options, time, LockedRandom.Create()));
+        // The router of the caller's own silo gets no message, and limits the bytes itself.
+        var retries = new RetryLoop(options, time, LockedRandom.Create());
+        _client = new RouterClient(new RouterSource(router, options, time), retries, router is ClusterRouter ? new WriteWindow(retries) : null);
         _transport = new GrainTransport(this, _client, new ClientSettings(options.JsonOptions, logger ?? NullLogger.Instance));
     }
 
     private GrainStore(GrainStore whole, string keyspace)
     {
-        (_client, _keyspaces) = (new RouterClient(whole._client.Routers.InKeyspace(keyspace), whole._client.Retries), whole._keyspaces);
+        (_client, _keyspaces) = (whole._client.InKeyspace(keyspace), whole._keyspaces);
         _transport = new GrainTransport(this, _client, whole._transport.Settings);
     }
 

@@ -5,13 +5,16 @@ using OrleansStore.Grains.Abstractions.Files;
 namespace OrleansStore.Client.Orleans.Calls;
 
 /// <summary>Calls the router of one keyspace through the retry loop. A null timeout means the client's default.</summary>
-internal sealed class RouterClient(RouterSource routers, RetryLoop retries)
+internal sealed class RouterClient(RouterSource routers, RetryLoop retries, WriteWindow? window)
 {
     private readonly WriteTickets _tickets = new(retries);
 
     public RouterSource Routers => routers;
 
     public RetryLoop Retries => retries;
+
+    /// <summary>Returns the client of another keyspace, which shares the limit on the bytes in flight.</summary>
+    public RouterClient InKeyspace(string name) => new(routers.InKeyspace(name), retries, window);
 
     /// <summary>Runs one call. <see cref="GrainAttempts{TState, TAnswer, TResult}"/> and <see cref="RetryLoop"/> describe the parameters.</summary>
     public ValueTask<TResult> RunAsync<TState, TAnswer, TResult>(
@@ -30,13 +33,9 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries)
     /// <summary>Runs a write whose attempts all carry the same request id.</summary>
     public ValueTask<WriteOutcome> CommitAsync(
         Transaction transaction, string? idempotencyKey, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
-        _tickets.CommitAsync(idempotencyKey, timeout, (ticket, left) => RunAsync(
-            (transaction, ticket),
-            static (router, write, time) => write.transaction.UsesFiles
-                ? router.ExecuteAsync(new CommitFiles(write.transaction, write.ticket.Identity), time)
-                : router.WriteAsync(write.transaction, write.ticket.Identity, time),
-            static (write, result) => Verdicts.OfWrite(write.transaction.Guards.Length, write.ticket.Id, result),
-            left, seen, timeToLive: null, ticket, cancellationToken), transaction);
+        window is null || transaction.Weight < WriteWindow.MinCountedBytes
+            ? SendAsync(transaction, idempotencyKey, timeout, seen, cancellationToken)
+            : SendInWindowAsync(window, transaction, idempotencyKey, timeout, seen, cancellationToken);
 
     /// <summary>Runs a write in an envelope, which is created for each attempt from the identity of the write.</summary>
     public ValueTask<WriteOutcome> WriteAsync(
@@ -72,4 +71,18 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries)
             After = seen?.ToString(),
             MaxStaleness = consistency == ReadConsistency.Bounded ? maxStaleness ?? ReadOptions.DefaultStaleness : TimeSpan.Zero,
         };
+
+    private ValueTask<WriteOutcome> SendInWindowAsync(
+        WriteWindow limit, Transaction transaction, string? idempotencyKey, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
+        limit.RunAsync(transaction.Weight, timeout, left => SendAsync(transaction, idempotencyKey, left, seen, cancellationToken), cancellationToken);
+
+    private ValueTask<WriteOutcome> SendAsync(
+        Transaction transaction, string? idempotencyKey, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
+        _tickets.CommitAsync(idempotencyKey, timeout, (ticket, left) => RunAsync(
+            (transaction, ticket),
+            static (router, write, time) => write.transaction.UsesFiles
+                ? router.ExecuteAsync(new CommitFiles(write.transaction, write.ticket.Identity), time)
+                : router.WriteAsync(write.transaction, write.ticket.Identity, time),
+            static (write, result) => Verdicts.OfWrite(write.transaction.Guards.Length, write.ticket.Id, result),
+            left, seen, timeToLive: null, ticket, cancellationToken), transaction);
 }
