@@ -584,6 +584,9 @@ public sealed class RaftCore
         _parts.Heartbeats.AdaptTo(roundTrip);
     }
 
+    /// <summary>Sets the factor of the limits on the appends in flight and on uncommitted bytes.</summary>
+    internal void ScaleWindows(int factor) => _parts.Tracker.WindowFactor = factor;
+
     /// <inheritdoc cref="Roles.Leader.SuspectFollowers"/>
     internal void SuspectFollowers() => _parts.Leader.SuspectFollowers();
 

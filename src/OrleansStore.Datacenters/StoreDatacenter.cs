@@ -49,6 +49,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly DatacenterStatus _status;
     private readonly WorkGroup _work;
     private readonly SplitUpkeep _splitUpkeep;
+    private readonly SpaceDoubling _spaceDoubling;
     private readonly VoteUpkeep _voteUpkeep;
 
     // The workers that each new topology wakes.
@@ -118,6 +119,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var splits = new SplitControl(_silo, agreement, status);
         status.Splits = Splits = splits;
         _splitUpkeep = new SplitUpkeep(_silo, agreement, splits, _logger);
+        _spaceDoubling = new SpaceDoubling(_silo, agreement, _logger);
         _voteUpkeep = new VoteUpkeep(_silo, uplink, agreement);
     }
 
@@ -462,7 +464,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Backups.OnServing(own.StoreId);
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
         _damage.StartScrub();
-        _growth = [Balancer.Start(_work), _splitUpkeep.Start(_work), _voteUpkeep.Start(_work)];
+        _growth = [Balancer.Start(_work), _splitUpkeep.Start(_work), _spaceDoubling.Start(_work), _voteUpkeep.Start(_work)];
         new StorageUpkeep(storage, _home, _uplink, Files.Watch, () => _silo.Placement.Topology).Start(_work);
         new DatacenterMembership(_silo, _uplink, Files.Keeping, _work, _logger).Start();
     }

@@ -19,14 +19,10 @@ public readonly record struct BucketPolicy(Epoch Epoch, TimeSpan DefaultTimeToLi
     /// <summary>The logarithm of the slots that a founding bucket of a growing keyspace has; 0 in any other keyspace.</summary>
     internal byte SlotBits { get; init; }
 
-    /// <summary>
-    /// The factor of the limits on counts, which makes one bucket hold as much as one for each of its slots. No split lowers it, because both halves
-    /// inherit all request ids.
-    /// </summary>
-    internal int CountFactor => 1 << SlotBits;
+    /// <inheritdoc cref="BucketShare.CountFactor"/>
+    internal int CountFactor => ShareAfter(0).CountFactor;
 
-    /// <summary>Returns the number of slots that a bucket has after some splits; at least 1.</summary>
-    internal int SlotsAfter(int splits) => 1 << Math.Max(0, SlotBits - splits);
+    internal BucketShare ShareAfter(int splits) => new(SlotBits, splits);
 
     internal SetPolicyCommand ToCommand(WallTime stamp) => new(stamp, Epoch, DefaultTimeToLive, HistoryAge, HistoryBytes, Versions, SlotBits);
 }

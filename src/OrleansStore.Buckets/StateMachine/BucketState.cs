@@ -28,9 +28,6 @@ namespace OrleansStore.Buckets.StateMachine;
 /// </remarks>
 public sealed class BucketState
 {
-    // A bucket with many slots lets more records expire at a time, but one command must stay short.
-    private const int MaxExpirationFactor = 16;
-
     private readonly StateParts _state;
 
     internal BucketState(StateParts state) => _state = state;
@@ -380,8 +377,11 @@ public sealed class BucketState
     /// <inheritdoc cref="OutboxReader.Acknowledge"/>
     internal Transaction? Acknowledge(BucketId target, ErrandMark performed) => _state.Outbox.Acknowledge(target, performed);
 
+    /// <inheritdoc cref="HistoryRetention.IsExtra"/>
+    internal bool HasExtraHistory => Policy.SlotBits > 0 && new HistoryRetention(_state.Settings, slots: 1).IsExtra(HistoryBytes);
+
     /// <summary>The most records that one command lets expire.</summary>
-    internal long ExpirationsPerCommand => (long)Limits.MaxExpirationsPerCommand * Math.Min(Policy.SlotsAfter(Range.Splits), MaxExpirationFactor);
+    internal long ExpirationsPerCommand => (long)Limits.MaxExpirationsPerCommand * Policy.ShareAfter(Range.Splits).WorkFactor;
 
     /// <inheritdoc cref="PreparedLocks.ListDue"/>
     internal IEnumerable<StoreKey> ListDue(WallTime time) => _state.Locks.ListDue(time);

@@ -146,7 +146,7 @@ internal sealed class Proposer(
     private bool TryAppendToLog(ReadOnlySpan<Entry> entries)
     {
         var bytes = EntryBytes.OfData(entries);
-        if (_unappliedBytes > 0 && bytes > 0 && _unappliedBytes + bytes > options.MaxUncommittedBytes)
+        if (_unappliedBytes > 0 && bytes > 0 && (_unappliedBytes + bytes - 1) / tracker.WindowFactor >= options.MaxUncommittedBytes)
         {
             return false;
         }

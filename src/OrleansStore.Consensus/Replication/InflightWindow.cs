@@ -8,7 +8,7 @@ namespace OrleansStore.Consensus.Replication;
 /// <param name="maxBytes">No message is added once this many bytes are in flight; 0 means no limit.</param>
 internal sealed class InflightWindow(int maxMessages, long maxBytes)
 {
-    // A ring buffer that grows to maxMessages on demand, because most followers need only a few slots.
+    // A ring buffer that grows on demand, because most followers need only a few slots.
     private (LogIndex Last, long Bytes)[] _ring = [];
     private int _start;
     private long _bytes;
@@ -17,7 +17,10 @@ internal sealed class InflightWindow(int maxMessages, long maxBytes)
 
     public long Bytes => _bytes;
 
-    public bool IsFull => Count == maxMessages || (maxBytes != 0 && _bytes >= maxBytes);
+    /// <summary>The factor of both bounds. After it is lowered, the window stays full until enough has been acknowledged.</summary>
+    public int Factor { get; set; } = 1;
+
+    public bool IsFull => Count >= (long)Factor * maxMessages || (maxBytes != 0 && _bytes / Factor >= maxBytes);
 
     /// <summary>Records a message whose last entry is at <paramref name="last"/>.</summary>
     public void Add(LogIndex last, long bytes)
@@ -54,7 +57,7 @@ internal sealed class InflightWindow(int maxMessages, long maxBytes)
 
     private void Grow()
     {
-        var larger = new (LogIndex, long)[(int)Math.Min(maxMessages, Math.Max(4L, 2L * _ring.Length))];
+        var larger = new (LogIndex, long)[(int)Math.Min((long)Factor * maxMessages, Math.Max(4L, 2L * _ring.Length))];
         for (var i = 0; i < Count; i++)
         {
             larger[i] = _ring[(_start + i) % _ring.Length];

@@ -62,6 +62,9 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
     /// <summary>Whether appends are paused until the member responds.</summary>
     public bool FlowPaused { get; set; }
 
+    /// <inheritdoc cref="InflightWindow.Factor"/>
+    public int WindowFactor { get => _inflight.Factor; set => _inflight.Factor = value; }
+
     public int InflightCount => _inflight.Count;
 
     public long InflightBytes => _inflight.Bytes;

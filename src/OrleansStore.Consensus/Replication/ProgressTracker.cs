@@ -13,6 +13,20 @@ internal sealed class ProgressTracker(int maxInflightMessages, long maxInflightB
 
     public ReadOnlySpan<Progress> Members => _members;
 
+    /// <inheritdoc cref="RaftCore.ScaleWindows"/>
+    public int WindowFactor
+    {
+        get;
+        set
+        {
+            field = value;
+            foreach (var member in _members)
+            {
+                member.WindowFactor = value;
+            }
+        }
+    } = 1;
+
     public Progress? Find(ReplicaId id)
     {
         foreach (var member in _members)
@@ -36,7 +50,7 @@ internal sealed class ProgressTracker(int maxInflightMessages, long maxInflightB
             var member = Find(ids[i]);
             if (member is null)
             {
-                member = new Progress(ids[i], maxInflightMessages, maxInflightBytes);
+                member = new Progress(ids[i], maxInflightMessages, maxInflightBytes) { WindowFactor = WindowFactor };
                 member.Reset(LogIndex.None, lastIndex > LogIndex.None ? lastIndex : new LogIndex(1));
 
                 // Treat a new member as active until the next quorum check, so that it can be sent a snapshot immediately.

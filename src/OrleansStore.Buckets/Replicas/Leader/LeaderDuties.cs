@@ -30,7 +30,7 @@ internal sealed class LeaderDuties
         Leases = new LeaseKeeper(Tenure, applied, clock, proposals, responder, options.MaxClockDifference);
         Outbox = new OutboxSender(Tenure, applied, clock, proposals, effects);
         Transactions = new TransactionResolver(Tenure, applied, clock, blocked, conditions, effects);
-        History = new HistoryTrimmer(core, applied, clock, proposals);
+        History = new HistoryTrimmer(core, applied, clock, conditions, proposals);
         Tenure.Began += OnTenureBegan;
         Tenure.Ended += OnTenureEnded;
     }
@@ -52,6 +52,7 @@ internal sealed class LeaderDuties
     /// <summary>Proposes the commands of this turn in one append, after the settings that they need.</summary>
     public void ProposeAll()
     {
+        History.FollowWrites();
         var queued = _proposals.UnproposedCount;
         Settings.InsertMissing();
         var inserted = _proposals.UnproposedCount - queued;

@@ -1,3 +1,5 @@
+using OrleansStore.Buckets.StateMachine;
+
 namespace OrleansStore.Buckets.Replicas.LocalState;
 
 /// <summary>The conditions of this process and the group, as the driver reported them. <see cref="BucketReplica"/> documents and sets them.</summary>
@@ -10,6 +12,9 @@ internal sealed class ReplicaConditions
 
     /// <summary>The round trip to the farthest silo, without queueing; zero if none is distant.</summary>
     public TimeSpan Distance { get; set; }
+
+    /// <summary>The share as of the doublings that every voter has completed. A witness has no state from which it could tell.</summary>
+    public BucketShare Share { get; set; }
 
     public bool CampaignsFirst { get; set; }
 
@@ -25,6 +30,15 @@ internal sealed class ReplicaConditions
 
     /// <summary>Returns false if the disk would stay below its reserve even without all the records and history of this silo.</summary>
     public Func<bool> CanFreeEnoughSpace { get; set; } = static () => true;
+
+    /// <summary>Returns the space that is left until this silo refuses puts.</summary>
+    public Func<long> ReadFreeBytes { get; set; } = static () => long.MaxValue;
+
+    /// <summary>Whether a reachable member with the records is short of disk space.</summary>
+    public bool HasFullMember { get; set; }
+
+    /// <summary>Whether this replica last proposed a shorter history to free disk space, and not memory. The command does not tell.</summary>
+    public bool TrimmedForDisk { get; set; }
 
     /// <summary>Whether the last snapshot that failed had another cause than a full disk.</summary>
     public bool HadSaveError { get; set; }

@@ -16,7 +16,7 @@ namespace OrleansStore.Buckets.Replicas.Log;
 internal sealed class RetainedLog(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, WriteQueue writes, BucketReplicaOptions options, LogIndex snapshot)
 {
-    /// <summary>The log that a witness retains for a voter that lags or is absent. Only the other voters hold older entries.</summary>
+    /// <summary>The log that a witness retains for each slot, for a voter that lags or is absent. Only the other voters hold older entries.</summary>
     public const long MaxWitnessBytes = 16 * 1024 * 1024;
 
     /// <summary>The same limit when space is short.</summary>
@@ -45,6 +45,9 @@ internal sealed class RetainedLog(
 
     /// <inheritdoc cref="RaftCore.StoredAppends"/>
     public StoredAppendSender Reads => core.StoredAppends;
+
+    /// <summary>Returns the most log that a witness of this bucket retains.</summary>
+    public long WitnessBytes(bool isShort) => (isShort ? MinWitnessBytes : MaxWitnessBytes) * conditions.Share.WitnessLogFactor;
 
     /// <summary>Takes over the stored entries that were not loaded. Call this before the first input.</summary>
     /// <param name="start">The entry before the first stored one.</param>
@@ -113,7 +116,7 @@ internal sealed class RetainedLog(
             // stretch is the whole stored log, so it goes only when the later ones reach the limit.
             return oldest.Last.Index <= applied.State.Stateless.Held ? 0
                 : core.Leader == ReplicaId.None || core.Leader == core.Id ? long.MaxValue
-                : conditions.IsSpaceShort ? MinWitnessBytes : MaxWitnessBytes + oldest.Bytes;
+                : conditions.IsSpaceShort ? WitnessBytes(isShort: true) : WitnessBytes(isShort: false) + oldest.Bytes;
         }
 
         var worthwhile = oldest.Last.Index > needed ? Math.Max(MinIntervals * options.MinSnapshotLogBytes, applied.State.RecordBytes) : 0;

@@ -221,6 +221,6 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
             passed += split <= History.Compacted ? 1 : 0;
         }
 
-        return settings.Policy.SlotsAfter(passed);
+        return settings.Policy.ShareAfter(passed).HistoryFactor;
     }
 }

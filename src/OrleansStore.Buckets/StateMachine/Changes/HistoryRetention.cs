@@ -46,6 +46,9 @@ internal readonly struct HistoryRetention(BucketSettings settings, int slots)
         history.Trim(int.MaxValue, half, sparedFrom: now + -ResumableAge);
     }
 
+    /// <summary>Whether half of the history would still be as much as a bucket with one slot keeps.</summary>
+    public bool IsExtra(long bytes) => bytes / 2 > Math.Max(MaxBytes / slots, ResumableBytes);
+
     /// <summary>Whether a history is within the bounds that hold after every command.</summary>
     public bool Allows(HistoryLog history) => history.Count <= HardMaxEvents && history.Bytes <= HardMaxBytes;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Files.Copies;
 using OrleansStore.Files.Keeping.Plans;
 using OrleansStore.Files.Records;
@@ -10,9 +11,6 @@ namespace OrleansStore.Files.Keeping.Keepers;
 /// <remarks>It counts the bucket's blocks once, and then follows their changes. It stores nothing of its own, so it can end at any time.</remarks>
 internal sealed class BucketKeeper(BucketId bucket, HashRange range, FileRecords records, KeeperContext context)
 {
-    // A bucket of a growing keyspace does the work of one for each of its slots, up to this many.
-    private const int MaxDropFactor = 16;
-
     private readonly int _pageLength = QueueLengthOf(records, context);
     private readonly BlockIndex _index = new(bucket.Keyspace, context.Options, QueueLengthOf(records, context), records.Router.Now);
     private readonly TrashCollector _collector = new(range, records, context, QueueLengthOf(records, context));
@@ -28,6 +26,8 @@ internal sealed class BucketKeeper(BucketId bucket, HashRange range, FileRecords
     public BucketId Bucket => bucket;
 
     private MonotonicTime Now => records.Router.Now;
+
+    private int WorkFactor => BucketShare.Of(records.Router.Map).WorkFactor;
 
     /// <summary>Queues a change of the bucket. It does not block.</summary>
     public void OnChanged(RecordChange change)
@@ -69,7 +69,7 @@ internal sealed class BucketKeeper(BucketId bucket, HashRange range, FileRecords
             while (!_hasMissedChange)
             {
                 ApplyChanges();
-                await FillAsync(drops, context.Options.MaxDrops * CountSlots(), () => _collector.CollectDueAsync(stop.Token));
+                await FillAsync(drops, context.Options.MaxDrops * WorkFactor, () => _collector.CollectDueAsync(stop.Token));
                 await FillAsync(moves, context.Options.MaxMoves, () => MoveDueAsync(stop.Token));
                 await Task.Delay(context.Options.TickInterval, context.Time, cancellationToken);
             }
@@ -94,8 +94,6 @@ internal sealed class BucketKeeper(BucketId bucket, HashRange range, FileRecords
             }
         }
     }
-
-    private int CountSlots() => records.Router.Map is var map ? Math.Min(map.Slots.BucketCount.Value / map.BucketCount.Value, MaxDropFactor) : 1;
 
     private static int QueueLengthOf(FileRecords records, KeeperContext context) => context.Options.QueueLengthFor(records.Router.Map.BucketCount.Value);
 

@@ -225,18 +225,21 @@ internal sealed class ClusterView
     }
 
     /// <summary>The bytes of history that a bucket may keep, by the memory of this process and of the members that have its records.</summary>
-    public long FindAffordableHistory(GroupConfig config, StatelessMembers logOnly)
+    public long FindAffordableHistory(GroupConfig config, StatelessMembers logOnly) =>
+        HasHolderWith(DatacenterCondition.MemoryFull, config, logOnly) ? HistoryBytesIfFull : IsMemoryShort ? HistoryBytesIfShort : long.MaxValue;
+
+    /// <summary>Whether a reachable member that has the records of a bucket reports a condition.</summary>
+    public bool HasHolderWith(DatacenterCondition condition, GroupConfig config, StatelessMembers logOnly)
     {
         foreach (var member in config.Members)
         {
-            if (!logOnly.Contains(member) && Find(new DatacenterId(member.Datacenter)) is { IsReachable: true } view
-                && (view.Condition & DatacenterCondition.MemoryFull) != 0)
+            if (!logOnly.Contains(member) && Find(new DatacenterId(member.Datacenter)) is { IsReachable: true } view && (view.Condition & condition) != 0)
             {
-                return HistoryBytesIfFull;
+                return true;
             }
         }
 
-        return IsMemoryShort ? HistoryBytesIfShort : long.MaxValue;
+        return false;
     }
 
     private DatacenterView Find(DatacenterId datacenter)

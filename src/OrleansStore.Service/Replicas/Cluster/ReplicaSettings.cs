@@ -2,7 +2,6 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Placement;
-using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Peers;
 using OrleansStore.Storage;
 
@@ -47,6 +46,7 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         // A delete loads its record from the tables into the history, so it must wait for flushes as a put does.
         replica.RefusesDeletes = view.Space == DiskSpaceState.Critical || (view.RefusesWritesWith == WriteStatus.Throttled && replica.State.HasTables);
         replica.IsSpaceShort = view.Space != DiskSpaceState.Ample;
+        replica.Conditions.HasFullMember = view.HasHolderWith(DatacenterCondition.DiskFull, config, logOnly);
         replica.IsMemoryShort = view.IsMemoryShort;
         replica.TrustsClock = view.MayLead;
         replica.AffordableHistoryBytes = view.FindAffordableHistory(config, logOnly);
@@ -76,10 +76,12 @@ internal sealed class ReplicaSettings(BucketId bucket, SiloTopology topology, Cl
         var placement = topology.Placement;
         if (!ReferenceEquals(placement, _placement) && FindPolicy(_placement = placement) is var (rules, changed))
         {
+            var share = replica.Conditions.Share = placement.In(bucket.Keyspace) is { } map ? BucketShare.Of(map) : default;
+            replica.Core.ScaleWindows(share.WindowFactor);
             replica.Policy = new BucketPolicy(changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes)
             {
                 Versions = rules.Versions,
-                SlotBits = placement.In(bucket.Keyspace) is { Grows: true } map ? (byte)(int.Log2(SplitPlan.Slots) - map.FoundingCount.Log2) : (byte)0,
+                SlotBits = (byte)share.SlotBits,
             };
             replica.AwaitsAllVoters = rules.AwaitsAllVoters;
         }

@@ -77,6 +77,7 @@ internal sealed class ReplicaLifecycle(
                 Replica.Conditions.ReplyBudget = services.ReplyBudget;
                 Replica.Conditions.HasTooManyLocks = HasTooManyLocks;
                 Replica.Conditions.CanFreeEnoughSpace = services.Storage.CanFreeEnoughSpace;
+                Replica.Conditions.ReadFreeBytes = services.Storage.ReadFreeBytes;
                 Replica.Conditions.ReadSessionUse = () => services.TableBudget.ReadSessionUse(bucket.Keyspace);
                 Replica.Conditions.ReadSiloChangeBytes = () => services.TableBudget.UsedBytes;
                 (Replica.LeftUpTo, Replica.Conditions.SendsUnsavedState) = (_leftUpTo, true);
@@ -311,11 +312,12 @@ internal sealed class ReplicaLifecycle(
             return;
         }
 
+        (forDisk, forMemory) = replica.Conditions.TrimmedForDisk ? (forDisk + forMemory, 0) : (forDisk, forMemory);
         services.Metrics.CountDroppedHistory(forDisk, forMemory);
         if (services.Clock.Now >= _nextDropWarning)
         {
             _nextDropWarning = services.Clock.Now + DropWarningInterval;
-            services.Logger.LogHistoryDropped(bucket, forDisk + forMemory, forDisk > 0 ? "a deletion had to free disk space" : "memory was short");
+            services.Logger.LogHistoryDropped(bucket, forDisk + forMemory, forDisk > 0 ? "disk space was short" : "memory was short");
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed class SiloMetrics : IDisposable
         Count(
             "orleansstore.history.dropped_for_disk",
             "By",
-            "History that leaders here dropped early, because a deletion had to free disk space.",
+            "History that leaders here dropped early, because disk space was short.",
             () => Interlocked.Read(ref _historyDroppedForDisk));
         Count(
             "orleansstore.history.dropped_for_memory",

@@ -37,6 +37,9 @@ internal sealed class SiloStorage
     public long ShortfallOf(SpaceUse use, long bytes) =>
         Opened.Account is { } account ? Math.Max(0, bytes - account.SpaceFor(use)) : Opened.Snapshots.HasRoomFor(bytes) ? 0 : bytes;
 
+    /// <summary>Returns the space that is left until puts are refused. It has no limit if the storage cannot measure it.</summary>
+    public long ReadFreeBytes() => Opened.Statistics.Space is { VolumeBytes: > 0 } space ? space.AvailableBytes - space.ReserveBytes : long.MaxValue;
+
     /// <summary>Returns false if the disk would stay below its reserve even without the log, the snapshots and the tables.</summary>
     public bool CanFreeEnoughSpace()
     {

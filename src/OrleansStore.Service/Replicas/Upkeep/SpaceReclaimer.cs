@@ -63,6 +63,14 @@ internal sealed class SpaceReclaimer(
     private void Reclaim()
     {
         loaded.PostToAll(new HostInput.Capacity());
+        loaded.PostToAll(new HostInput.IfLoaded(replica =>
+        {
+            // Only a leader that is awake can shorten the history.
+            if (replica.State.HasExtraHistory)
+            {
+                replica.Wake(clock.Read());
+            }
+        }));
         for (var woken = 0; woken < MaxWokenPerRound && _candidates.TryDequeue(out var bucket);)
         {
             if (!loaded.Contains(bucket) && gate.IsHere(bucket))
