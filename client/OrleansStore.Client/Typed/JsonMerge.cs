@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace OrleansStore.Client.Typed;
 
-/// <summary>Carries the members that a type lacks from a stored value into its update. It keeps a member where it is sure, and otherwise throws.</summary>
+/// <summary>Carries the members that a type lacks from a stored value into its update. It keeps a member if it is sure, and otherwise throws.</summary>
 /// <remarks>
 /// It compares three values: <c>stored</c>, <c>known</c>, which is the stored value after the type has read and written it, and <c>updated</c>. An object is
 /// identified by its place. An element of a list has no such identity, so it is recognized only while it is unchanged.

@@ -1,6 +1,6 @@
 namespace OrleansStore.Client.Typed;
 
-/// <summary>What trimmed and ahead-of-time compiled programs are told about JSON by reflection.</summary>
+/// <summary>The texts of the trimming annotations on code that reads JSON by reflection.</summary>
 internal static class JsonReflection
 {
     public const string Warning = "Types are read by reflection. Use the overload that takes a JsonTypeInfo.";

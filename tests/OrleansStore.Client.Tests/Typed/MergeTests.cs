@@ -7,7 +7,7 @@ using OrleansStore.Client.Typed;
 
 namespace OrleansStore.Client.Tests.Typed;
 
-/// <summary>An update keeps the stored members that its type lacks where it is sure, and otherwise throws.</summary>
+/// <summary>An update keeps the stored members that its type lacks if it is sure, and otherwise throws.</summary>
 [Trait("Category", "Unit")]
 public sealed class MergeTests
 {
@@ -36,7 +36,7 @@ public sealed class MergeTests
         """{"b":{"Age":5,"Name":"Rex"}}""",
         Update<Dictionary<string, Dog>>("""{"a":{"Age":1},"b":{"Age":2,"Name":"Rex"}}""", static _ => new() { ["b"] = new(5) }));
 
-    // Each stored element has a name that the type lacks. Ages repeat, so some elements cannot be told apart.
+    // Each stored element has a name that the type lacks. Ages repeat, so some elements look the same to it.
     [Fact, Trait("Category", "Property")]
     public void RandomChangesOfAList_NeverMoveOrDropAMember()
     {
