@@ -19,8 +19,8 @@ public sealed class SnapshotTests(ReplicatedStoreFixture real) : IClassFixture<R
         await bank.PutAsync("alice", "100").ThrowIfNotApplied();
         await bank.PutAsync("zoe", "0").ThrowIfNotApplied();
 
-        // These records fill several pages of both buckets.
-        string[] between = [.. Enumerable.Range(10, 30).Select(static i => $"m{i}")];
+        // These records fill several pages of both buckets, and of a scan.
+        string[] between = [.. Enumerable.Range(100, 100).Select(static i => $"m{i}")];
         await Task.WhenAll(between.Select(async key => await bank.PutAsync(key, new string('x', 100_000)).ThrowIfNotApplied()));
         await using var output = new PausingStream(() => bank.TransactAsync(async tx =>
         {
