@@ -31,9 +31,6 @@ public abstract record BucketRequest(MonotonicTime Deadline)
     /// <summary>The silo that has forwarded a conditional write or a vote; none for a caller in this silo. The receiver sets it.</summary>
     internal DatacenterId Sender { get; init; }
 
-    /// <summary>The bucket's time at which the leader first made the request wait for expired records; null if it has not.</summary>
-    internal WallTime? DelayedAt { get; init; }
-
     /// <summary>Whether this is a read that a replica serves from its own state, without its leader.</summary>
     internal bool IsLocalRead => this is ReadRequest { Consistency: not ReadConsistency.Linearizable }
         or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable } or QueryRequest { MayBeStale: true };

@@ -66,6 +66,20 @@ public sealed class OverdueRecordTests
         Assert.Equal(WriteStatus.Applied, _group.Write(1, Transaction.Of(Put($"session/{Sessions - 1}", "new"))).Status);
     }
 
+    [Fact]
+    public void Read_DoesNotWaitForRecordsThatExpireAfterItHasArrived()
+    {
+        _group.Write(1, Transaction.Of(Operation.Put(Key("session/later"), "7"u8.ToArray(), "text/plain", Expiry.After(TimeSpan.FromSeconds(1)))));
+        var token = _group.Submit(1, new PageRequest(new ScanRequest(NamespaceId.Default), _group.Later));
+        _group.Settle();
+
+        _group[1].Replica.Tick(_group.Time);
+        _group.SetWallClocks(TimeSpan.FromSeconds(2));
+        _group.Settle();
+
+        Assert.Equal(2, _group[1].TakeReply(token).Page?.Records.Length);
+    }
+
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 10)]

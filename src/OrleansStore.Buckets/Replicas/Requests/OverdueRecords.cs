@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
@@ -17,6 +18,9 @@ internal sealed class OverdueRecords(
 {
     // The due records that are compared with a range. If there are more, the range is assumed to have one.
     private const int MaxCompared = 256;
+
+    // The bucket's time at which each request first had to wait. Few do, so the others have no field for it.
+    private ConditionalWeakTable<BucketRequest, StrongBox<WallTime>>? _delayed;
 
     private BucketState State => applied.State;
 
@@ -56,11 +60,12 @@ internal sealed class OverdueRecords(
     private static IEnumerable<KeyRange> RangesOf(Transaction transaction) => transaction.Ordered?.ListRanges().Select(static use => use.Range)
         ?? transaction.Guards.Select(static guard => guard.Keys).Concat(transaction.AllOperations.Select(static operation => operation.Keys));
 
-    private WallTime TimeOf(BucketRequest request) => request.DelayedAt ?? clock.ReadBucketTime();
+    private WallTime TimeOf(BucketRequest request) => _delayed?.TryGetValue(request, out var first) == true ? first!.Value : clock.ReadBucketTime();
 
     private bool Delay(ulong token, BucketRequest request)
     {
-        blocked.AddUntilApplied(token, request with { DelayedAt = TimeOf(request) });
+        (_delayed ??= []).TryAdd(request, new(clock.ReadBucketTime()));
+        blocked.AddUntilApplied(token, request);
         return true;
     }
 
@@ -69,8 +74,8 @@ internal sealed class OverdueRecords(
         List<StoreKey>? due = null;
         foreach (var range in ranges.Where(static range => IsOfCaller(range.Namespace)))
         {
-            var key = new StoreKey(range.Namespace, range.Start);
-            var hasOne = range.IsOneKey && (!State.Tables.IsSlow || State.Records.IsCached(key))
+            var hasOne = range is { IsOneKey: true, Start.Length: <= StoreLimits.MaxKeyBytes } && new StoreKey(range.Namespace, range.Start) is var key
+                && (!State.Tables.IsSlow || State.Records.IsCached(key))
                 ? State.Records.TryGet(key, out var record) && record.ExpiresAt <= time
                 : (due ??= [.. State.ListDue(time).Take(MaxCompared)]).Count == MaxCompared || due.Exists(range.Contains);
             if (hasOne)
