@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
+using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Silos;
@@ -50,13 +51,17 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         topology.CountOf(id).Value << (topology.SplitPlanOf(id).Wanted - topology.SplitPlanOf(id).Done);
 
     /// <summary>Returns the topology in which a keyspace is to have a number of buckets. A lower number than before cancels later doublings.</summary>
-    public static Topology Order(Topology topology, string name, int buckets)
+    public static Topology Order(Topology topology, string name, int buckets) =>
+        PlanFor(topology, name, buckets) is { } plan ? topology.Renew().AmendWithPlan(IdOf(topology, name), plan) : topology;
+
+    /// <summary>Returns the plan of a keyspace for that number; null if it has it already.</summary>
+    public static SplitPlan? PlanFor(Topology topology, string name, int buckets)
     {
         var id = IdOf(topology, name);
         var (plan, present, wanted) = (topology.SplitPlanOf(id), topology.CountOf(id), WantedCountOf(topology, id));
         if (buckets == wanted)
         {
-            return topology;
+            return null;
         }
 
         var others = id == KeyspaceId.Default ? 0 : topology.Keyspaces.Sum(each => WantedCountOf(topology, each.Id)) - wanted;
@@ -71,7 +76,7 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
             : topology.FindRestore(id) is not null ? $"The keyspace {name} is being restored. Split it afterwards."
             : null;
         return error is null
-            ? topology.Renew().AmendWithPlan(id, plan with { Wanted = (byte)(plan.Done + count.Log2 - present.Log2) })
+            ? plan with { Wanted = (byte)(plan.Done + count.Log2 - present.Log2) }
             : throw new StoreException(ErrorCode.BadRequest, error);
     }
 
@@ -102,7 +107,7 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         var reported = Obstacles.GetValueOrDefault(map.Keyspace);
         var reason = obstacle != SiloId.None && !(local.IsReachable(obstacle) && reported.FullSilo == obstacle)
                 ? $"{map.Topology.NameOf(obstacle)} {(local.IsReachable(obstacle) ? "is short of disk space or memory" : "cannot be reached")}."
-            : voters.Count > 0 && local.Contents.BackupTime is not null ? "A backup is running."
+            : voters.Count > 0 && local.Contents.BackupPausesSplits ? "A backup is running."
             : voters.Count > 0 ? reported.Text
             : null;
         var plan = map.Topology.SplitPlanOf(map.Keyspace);

@@ -6,11 +6,12 @@ using OrleansStore.Placement;
 using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Silos;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Growth;
 
-/// <summary>Closes the doublings that are complete, and orders one when the buckets of a keyspace have grown large or busy. Every silo runs it.</summary>
+/// <summary>Closes the doublings that are complete, and orders those of the keyspaces whose buckets have grown large or busy. Every silo runs it.</summary>
 internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement agreement, SplitControl control, ILogger logger)
 {
     private static readonly TimeSpan OpenInterval = TimeSpan.FromMilliseconds(250);
@@ -24,24 +25,17 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
 
     private async Task<TimeSpan> StepAsync(CancellationToken stopping)
     {
-        var (whole, pause) = (local.Placement, SizeInterval);
-        foreach (var (id, plan) in whole.Topology.KeyspaceSet.Splits.OrderBy(static each => each.Key.Value))
-        {
-            if (whole.In(id) is { } map)
-            {
-                await (plan.IsOpen ? CloseIfCompleteAsync(map, plan, stopping) : OrderIfLargeAsync(map, plan, stopping));
-                pause = plan.IsOpen ? OpenInterval : pause;
-            }
-        }
-
+        await CloseCompleteAsync(local.Placement, stopping);
+        await OrderDueAsync(local.Placement, stopping);
         await ReportProgressAsync(local.Placement);
-        return whole.Topology.KeyspaceSet.Splits.IsEmpty ? Worker.UntilWoken : pause;
+        var plans = local.Placement.Topology.KeyspaceSet.Splits;
+        return plans.IsEmpty ? Worker.UntilWoken : plans.Values.Any(static plan => plan.IsOpen) ? OpenInterval : SizeInterval;
     }
 
     /// <summary>Updates the metrics, and asks the leaders for their reasons while no bucket splits.</summary>
     private async Task ReportProgressAsync(PlacementMap whole)
     {
-        var (gauge, maps) = (local.Growth.Splits, whole.Topology.KeyspaceSet.Splits.Keys.Select(whole.In).OfType<PlacementMap>().ToList());
+        var (gauge, maps) = (local.Growth.Splits, ListKeyspaces(whole).ToList());
         gauge.Report(
             maps.Sum(map => SplitControl.WantedCountOf(map.Topology, map.Keyspace) - map.BucketCount.Value), maps.Sum(local.Topology.Children.CountIn));
         if (gauge.StalledFor < SizeInterval)
@@ -63,52 +57,93 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
         }
     }
 
+    private static IEnumerable<PlacementMap> ListKeyspaces(PlacementMap whole) =>
+        whole.Topology.KeyspaceSet.Splits.Keys.OrderBy(static id => id.Value).Select(whole.In).OfType<PlacementMap>();
+
+    private static SplitPlan PlanOf(PlacementMap map) => map.Topology.SplitPlanOf(map.Keyspace);
+
+    private static string NameOf(PlacementMap map) => map.KeyspaceOf(map.Buckets.First())?.Name ?? Keyspace.DefaultName;
+
     /// <summary>A doubling is complete when every voter of every child has it. The same epoch opens the next one, if that was ordered.</summary>
-    private async Task CloseIfCompleteAsync(PlacementMap map, SplitPlan plan, CancellationToken stopping)
+    private async Task CloseCompleteAsync(PlacementMap whole, CancellationToken stopping)
     {
-        // One silo proposes, so that proposals do not compete.
-        if (local.HasSettled(map) && map.PrimaryOf(map.Buckets.First()) == local.Local)
+        // One silo proposes for each keyspace, so that fewer proposals compete.
+        Topology? next = null;
+        foreach (var map in ListKeyspaces(whole))
         {
-            var spreads = plan.Spreads || plan.Grows || ((IBucketClient)local).FeatureFloor >= FeatureLevels.GrowingKeyspaces;
-            var closed = plan with { Done = (byte)(plan.Done + 1), Spreads = spreads };
-            await agreement.ProposeAsync(map.Topology.Renew().AmendWithPlan(map.Keyspace, closed), stopping);
+            if (PlanOf(map) is { IsOpen: true } plan && local.HasSettled(map) && map.PrimaryOf(map.Buckets.First()) == local.Local)
+            {
+                var spreads = plan.Spreads || plan.Grows || ((IBucketClient)local).FeatureFloor >= FeatureLevels.GrowingKeyspaces;
+                next = (next ?? whole.Topology.Renew()).AmendWithPlan(map.Keyspace, plan with { Done = (byte)(plan.Done + 1), Spreads = spreads });
+            }
         }
+
+        await (next is null ? Task.CompletedTask : agreement.ProposeAsync(next, stopping));
     }
 
-    private async Task OrderIfLargeAsync(PlacementMap map, SplitPlan plan, CancellationToken stopping)
+    /// <summary>Opens all doublings that are due in one epoch. The most overdue come first, in case the store has no room for all.</summary>
+    private async Task OrderDueAsync(PlacementMap whole, CancellationToken stopping)
     {
-        var (count, rule) = (2 * map.BucketCount.Value, DoublingRule.Of(map, plan));
-        if (!rule.IsOn || count > plan.BucketLimit || map.Topology.FindRestore(map.Keyspace) is not null)
+        if (ListKeyspaces(whole).Where(MayBeDue).ToList() is not [_, ..] candidates)
         {
             return;
+        }
+
+        var loads = await LoadSurvey.AskAsync(local, whole.Topology.Silos);
+        var replicas = loads.SelectMany(static load => load.Value.Replicas.Select(replica => KeyValuePair.Create((load.Key, replica.Bucket), replica)))
+            .ToDictionary();
+        var next = whole.Topology.Renew();
+        List<PlacementMap> ordered = [];
+        foreach (var map in candidates.Where(IsDue).OrderByDescending(FillOf))
+        {
+            if (TryOrder(next, map, loads) is { } amended)
+            {
+                next = amended;
+                ordered.Add(map);
+            }
+        }
+
+        // The proposal holds only for this epoch, so it cannot cancel a larger split that an operator has just ordered.
+        if (ordered.Count > 0 && next.Equals(await agreement.ProposeAsync(next, stopping)))
+        {
+            foreach (var (name, count) in ordered.Select(static map => (NameOf(map), 2 * map.BucketCount.Value)))
+            {
+                LogOrdered(logger, name, count);
+            }
+        }
+
+        IEnumerable<ReplicaLoad> ReplicasOf(PlacementMap map, BucketId bucket) =>
+            map.SilosOf(bucket).ToArray().Select(silo => replicas.GetValueOrDefault((silo, bucket.Packed)));
+
+        bool IsDue(PlacementMap map) => DoublingRule.Of(map, PlanOf(map)) is var rule
+            && map.Buckets.Count(bucket => ReplicasOf(map, bucket).Any(rule.IsMetBy)) > map.BucketCount.Value / 2;
+
+        double FillOf(PlacementMap map) =>
+            map.Buckets.Average(bucket => ReplicasOf(map, bucket).Max(static each => each.Bytes)) / DoublingRule.Of(map, PlanOf(map)).Bytes;
+    }
+
+    private bool MayBeDue(PlacementMap map)
+    {
+        var plan = PlanOf(map);
+        var rule = DoublingRule.Of(map, plan);
+        if (plan.IsOpen || !rule.IsOn || 2 * map.BucketCount.Value > plan.BucketLimit || map.Topology.FindRestore(map.Keyspace) is not null)
+        {
+            return false;
         }
 
         // Most buckets must be large or busy, because no split divides one partition key. That is then also true of those on some silo, or it leads a busy one.
         var own = map.Buckets.Where(bucket => map.IsHeldBy(bucket, local.Local)).ToList();
-        if (own.Count(bucket => local.RecordBytesOf(bucket, plan.Done) > rule.Bytes) <= own.Count / 2 && !(rule.FollowsLoad && own.Exists(local.IsBusy)))
-        {
-            return;
-        }
+        return own.Count(bucket => local.RecordBytesOf(bucket, plan.Done) > rule.Bytes) > own.Count / 2 || (rule.FollowsLoad && own.Exists(local.IsBusy));
+    }
 
-        var loads = await LoadSurvey.AskAsync(local, map.Topology.Silos);
-        var replicas = loads.SelectMany(static load => load.Value.Replicas.Select(replica => KeyValuePair.Create((load.Key, replica.Bucket), replica)))
-            .ToDictionary();
-        var due = map.Buckets.Count(bucket => map.SilosOf(bucket).ToArray().Any(silo => rule.IsMetBy(replicas.GetValueOrDefault((silo, bucket.Packed)))));
-        if (due <= map.BucketCount.Value / 2)
-        {
-            return;
-        }
-
-        var name = map.KeyspaceOf(map.Buckets.First())?.Name ?? Keyspace.DefaultName;
+    /// <summary>Adds the doubling of a keyspace to the next topology. Returns null if it is refused.</summary>
+    private Topology? TryOrder(Topology next, PlacementMap map, Dictionary<SiloId, SiloLoad> loads)
+    {
+        var name = NameOf(map);
         try
         {
-            // The proposal holds only for this epoch, so it cannot cancel a larger split that an operator has just ordered.
             SplitControl.RequireSpace(map.Topology, map.Keyspace, loads);
-            var next = ReplicaMemory.Require(map.Topology, SplitControl.Order(map.Topology, name, count), local);
-            if (next.Equals(await agreement.ProposeAsync(next, stopping)))
-            {
-                LogOrdered(logger, name, count);
-            }
+            return ReplicaMemory.Require(next, next.AmendWithPlan(map.Keyspace, SplitControl.PlanFor(next, name, 2 * map.BucketCount.Value)!.Value), local);
         }
         catch (StoreException refusal) when (!refusal.IsTransient)
         {
@@ -117,6 +152,8 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
                 _quietUntil[map.Keyspace] = local.Now + RefusalInterval;
                 LogRefused(logger, name, refusal.Message);
             }
+
+            return null;
         }
     }
 

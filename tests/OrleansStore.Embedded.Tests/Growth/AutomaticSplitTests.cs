@@ -56,6 +56,19 @@ public sealed class AutomaticSplitTests
     }
 
     [Fact]
+    public void KeyspacesThatAreDueTogether_DoubleTogether()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 1 });
+        var names = Enumerable.Range(0, 16).Select(static number => $"tenant{number}").ToList();
+        names.ForEach(name => Put(store, 1, new KeyspaceWish(name) { Policy = Small with { MaxBuckets = 2 } }));
+
+        names.ForEach(name => Write(store, 1, name, "key", new string('x', 80 << 10)));
+        var time = TimeOf(store, () => store.RunUntil(() => names.TrueForAll(name => store[1].Splits.Describe(name).Buckets == 2)));
+
+        Assert.InRange(time, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+    }
+
+    [Fact]
     public void Splits_AreOffAndRefused_BeforeTheUpgrade()
     {
         using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1, Program = new(3, FeatureLevels.Coordination, "0.2.0") });

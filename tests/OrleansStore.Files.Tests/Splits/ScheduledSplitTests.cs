@@ -59,6 +59,31 @@ public sealed class ScheduledSplitTests : IDisposable
         AssertNoBackupFailed(store, "orders");
     }
 
+    [Theory, InlineData(1, false), InlineData(7, false), InlineData(7, true)]
+    public void Doublings_DoNotWaitForTheEndOfASlowBackup_WhichKeepsItsState(int datacenters, bool isHalfDone)
+    {
+        var buckets = new SiloOptions { MinSnapshotLogBytes = 16_384, Tables = new() { ChangeBytes = 16_384 } };
+        var store = _scene.Start(datacenters, buckets: 16, adapt: settings => settings with { Buckets = buckets });
+        store.Fill(Records);
+        var (expected, release) = (store.List(), new TaskCompletionSource());
+        _scene.Target.Before = (action, name) => action == "write" && name.Contains("/chunks/", StringComparison.Ordinal) ? release.Task : Task.CompletedTask;
+        if (isHalfDone)
+        {
+            store.BeginSplit();
+        }
+
+        var running = store.Execute(1, new CreateBackupRequest(null));
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+        store.Fill(Records + 100);
+
+        store.Split(64);
+        store.World.RunFor(Every);
+        release.SetResult();
+
+        store.Restore(new RestoreSpec(store.Await(running, 1).Backup!.Value) { Keyspace = "default", As = "copy" });
+        Assert.Equal(expected, store.List("copy"));
+    }
+
     private static void RunUnderWrites(VirtualCluster store, Func<bool> isDone, string keyspace = "default")
     {
         for (var end = store.Now + (20 * Every); !isDone(); store.World.RunFor(TimeSpan.FromSeconds(2)))

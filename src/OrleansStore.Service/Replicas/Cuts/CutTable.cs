@@ -17,6 +17,9 @@ internal sealed class CutTable(TimeSpan tickInterval)
     /// <summary>The time after the last message at which the runner of a cut counts as dead.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(15);
 
+    // A short backup keeps its layers and needs no extra disk space if splits wait for it. A longer one reads its retained states beside them.
+    private static readonly TimeSpan SplitPause = TimeSpan.FromSeconds(30);
+
     private readonly Lock _gate = new();
     private readonly List<Entry> _entries = [];
 
@@ -24,9 +27,16 @@ internal sealed class CutTable(TimeSpan tickInterval)
     private List<(Mailbox Mailbox, HostInput Input)> _deferred = [];
     private volatile CutMark[] _marks = [];
     private volatile bool _isHolding;
+    private volatile bool _pausesSplits;
+
+    // Since when there has always been a cut that is younger than the pause.
+    private MonotonicTime? _youngSince;
 
     /// <summary>Whether the replicas should append nothing to their logs.</summary>
     public bool IsHolding => _isHolding;
+
+    /// <summary>Whether splits should wait. Each cut asks for 30 s, and cuts that follow each other without a gap get a minute together.</summary>
+    public bool PausesSplits => _pausesSplits;
 
     /// <summary>The latest mark of each cut. A change replaces the array.</summary>
     public CutMark[] Marks => _marks;
@@ -54,7 +64,7 @@ internal sealed class CutTable(TimeSpan tickInterval)
                 // A hold can end only at a tick, so it is due one tick early.
                 var holdsUntil = message.Step == CutStep.Keep ? null : message.Hold > TimeSpan.Zero ? now + (message.Hold - tickInterval) : known?.HoldsUntil;
                 var mark = message.Step == CutStep.Keep && known is not null ? known.Mark : new CutMark(message.Cut);
-                _entries.Add(new Entry(mark, message.Began, holdsUntil, now + Lifetime));
+                _entries.Add(new Entry(mark, message.Began, holdsUntil, now + Lifetime, known?.PausesUntil ?? now + SplitPause));
             }
         }
 
@@ -106,6 +116,8 @@ internal sealed class CutTable(TimeSpan tickInterval)
     {
         _entries.RemoveAll(entry => now >= entry.EndsAt);
         _isHolding = _entries.Exists(entry => now < entry.HoldsUntil);
+        _youngSince = _entries.Exists(entry => now < entry.PausesUntil) ? _youngSince ?? now : null;
+        _pausesSplits = _youngSince is { } since && now - since < 2 * SplitPause;
         if (!_entries.Select(static entry => entry.Mark).SequenceEqual(_marks))
         {
             var before = _marks;
@@ -117,5 +129,5 @@ internal sealed class CutTable(TimeSpan tickInterval)
         }
     }
 
-    private sealed record Entry(CutMark Mark, WallTime Began, MonotonicTime? HoldsUntil, MonotonicTime EndsAt);
+    private sealed record Entry(CutMark Mark, WallTime Began, MonotonicTime? HoldsUntil, MonotonicTime EndsAt, MonotonicTime PausesUntil);
 }

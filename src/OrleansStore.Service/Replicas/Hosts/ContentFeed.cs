@@ -19,6 +19,9 @@ internal sealed class ContentFeed(LoadedHosts loaded, CutTable cuts)
     /// <summary>A running backup needs the blocks of the files that existed at this time; null if none is running.</summary>
     public WallTime? BackupTime => cuts.OldestBegan;
 
+    /// <inheritdoc cref="CutTable.PausesSplits"/>
+    public bool BackupPausesSplits => cuts.PausesSplits;
+
     /// <summary>Whether a replica in this process, in any role, has block records, trash entries or leftovers.</summary>
     public bool HasContents => loaded.Monitored.Any(static each => each.Value.LastStatus is { NeedsKeeper: true });
 

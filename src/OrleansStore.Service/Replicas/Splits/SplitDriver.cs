@@ -5,6 +5,7 @@ using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Hashing;
+using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Calls;
 using OrleansStore.Service.Replicas.Cluster;
@@ -59,7 +60,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
         var (map, now) = (services.Topology.Placement, services.Clock.Now);
         if (_open.Map != map)
         {
-            _open = (map, [.. map.AllBuckets.Where(map.IsSplitting)]);
+            _open = (map, [.. map.AllBuckets.Where(map.IsSplitting).OrderByDescending(bucket => FillOf(map, bucket))]);
             _retryAt.Clear();
             _obstacles.Clear();
             HoldSpace();
@@ -90,6 +91,10 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
             }
         }
     }
+
+    // The buckets that are furthest beyond their size are split first.
+    private double FillOf(PlacementMap map, BucketId bucket) => (double)(services.Hosts.StatusOf(bucket)?.RecordBytes ?? 0)
+        / (map.Topology.SplitPlanOf(bucket.Keyspace).SplitBytes is > 0 and var bytes ? bytes : SplitPlan.DefaultSplitBytes);
 
     // A replica may have to divide a committed split after it has lost its prepared halves.
     private void HoldSpace() =>
@@ -130,7 +135,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
         var keptUntil = services.Clock.Now;
         for (var attempts = 0; attempts < MaxAttempts;)
         {
-            keptUntil = contents.BackupTime is null ? services.Clock.Now + MaxBackupWait : keptUntil;
+            keptUntil = contents.BackupPausesSplits ? keptUntil : services.Clock.Now + MaxBackupWait;
             if (services.Hosts.Find(bucket) is not { LastStatus: { } status } host
                 || !CanSplit(bucket, range, status, ignoresBackups: services.Clock.Now < keptUntil)
                 || await PrepareAsync(bucket, range, status.Config) is not { } areReady)
@@ -138,7 +143,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
                 return;
             }
 
-            if (areReady && contents.BackupTime is null)
+            if (areReady && !contents.BackupPausesSplits)
             {
                 attempts++;
                 host.Post(new HostInput.IfLoaded(replica =>
@@ -202,7 +207,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
         // A voter checks its own disk, unless it may run release 0.4. A check here would end a preparation because of the space that it uses itself.
         var (config, view) = (status.Config, cluster.View);
         var lacks = DatacenterCondition.MemoryFull | (view.FeatureFloor < FeatureLevels.Growth ? DatacenterCondition.DiskFull : DatacenterCondition.None);
-        var reason = !ignoresBackups && contents.BackupTime is not null ? "A backup is running."
+        var reason = !ignoresBackups && contents.BackupPausesSplits ? "A backup is running."
             : Describe(view.FindUnreachable(config).Find(member => config.IsVoter(member) || status.IsChangingMembers), "cannot be reached")
             ?? Describe(config.Voters.FirstOrDefault(voter => (view.ConditionOf(new SiloId(voter.Datacenter)) & lacks) != 0), "is short of space or memory")
             ?? (config.IsJoint || status.IsChangingMembers ? $"Bucket {bucket.Number} is moving." : null);
