@@ -3,6 +3,9 @@ namespace OrleansStore;
 /// <summary>A request id together with the acknowledged sequence number of its session. The default value is a request without an id.</summary>
 public readonly record struct RequestIdentity
 {
+    // For an idempotency key this holds IsPerSlot, because every write copies the identity several times.
+    private readonly ulong _state;
+
     /// <summary>Creates an identity.</summary>
     /// <param name="id">The request id.</param>
     /// <param name="answeredUpTo">
@@ -22,12 +25,19 @@ public readonly record struct RequestIdentity
         }
 
         Id = id;
-        AnsweredUpTo = answeredUpTo;
+        _state = answeredUpTo;
     }
 
     /// <summary>The request id.</summary>
     public RequestId Id { get; }
 
     /// <summary>The last sequence number of the session up to which all requests are answered; 0 for none and for other forms.</summary>
-    public ulong AnsweredUpTo { get; }
+    public ulong AnsweredUpTo => Id.Key is null ? _state : 0;
+
+    /// <summary>Whether a bucket of a growing keyspace knows this idempotency key only in the slots of the request's keys. It needs feature level 9.</summary>
+    internal bool IsPerSlot
+    {
+        get => Id.Key is not null && _state != 0;
+        init => _state = Id.Key is null ? _state : value ? 1UL : 0;
+    }
 }

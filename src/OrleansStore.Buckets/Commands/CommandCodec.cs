@@ -12,7 +12,7 @@ namespace OrleansStore.Buckets.Commands;
 /// little-endian; the log record around it carries length and CRC32C
 /// command            format version 1 (= 1) | kind 1 | stamp 8, Unix milliseconds | body
 /// Transaction        identity (RequestIdCodec) | transaction (TransactionCodec)
-/// SettleOutcome      identity, answered up to = 0 | 0, or 1 and first sent 8, Unix milliseconds
+/// SettleOutcome      identity, answered up to = 0 | 0, or 1 and first sent 8, Unix milliseconds | slots 8, if the key holds per slot
 /// AdvanceTime        nothing
 /// RaiseFeatureLevel  level 2
 /// ExtendedTransaction, OrderedTransaction  as Transaction
@@ -62,8 +62,8 @@ public static class CommandCodec
                 TransactionCodec.Write(transaction.Transaction, writer.Next(destination.Length - writer.Offset));
                 break;
             case SettleOutcomeCommand settle:
-                RequestIdCodec.Write(ref writer, new RequestIdentity(settle.RequestId));
-                WriteFirstSent(ref writer, settle.FirstSent);
+                RequestIdCodec.Write(ref writer, new RequestIdentity(settle.RequestId) { IsPerSlot = settle.Slots is not null });
+                WriteSettle(ref writer, settle);
                 break;
             case RaiseFeatureLevelCommand raise:
                 writer.Write(raise.Level);
@@ -144,7 +144,8 @@ public static class CommandCodec
     {
         null => throw new ArgumentNullException(nameof(command)),
         TransactionCommand transaction => RequestIdCodec.Measure(transaction.Identity) + TransactionCodec.Measure(transaction.Transaction),
-        SettleOutcomeCommand settle => RequestIdCodec.Measure(new RequestIdentity(settle.RequestId)) + 1 + (settle.FirstSent is null ? 0 : sizeof(long)),
+        SettleOutcomeCommand settle => RequestIdCodec.Measure(new RequestIdentity(settle.RequestId)) + 1 + (settle.FirstSent is null ? 0 : sizeof(long))
+            + (settle.Slots is null ? 0 : sizeof(ulong)),
         RaiseFeatureLevelCommand => sizeof(ushort),
         PrepareCommand prepare => PartCodec.Measure(prepare.Part),
         ResolveCommand resolve => 2 + (PartCodec.IdBytes * (1 + resolve.Finished.Length)),
@@ -154,12 +155,17 @@ public static class CommandCodec
         _ => 0,
     };
 
-    private static void WriteFirstSent(ref SpanWriter writer, WallTime? firstSent)
+    private static void WriteSettle(ref SpanWriter writer, SettleOutcomeCommand settle)
     {
-        writer.Write((byte)(firstSent is null ? 0 : 1));
-        if (firstSent is { } time)
+        writer.Write((byte)(settle.FirstSent is null ? 0 : 1));
+        if (settle.FirstSent is { } time)
         {
             writer.Write(time);
+        }
+
+        if (settle.Slots is { } slots)
+        {
+            writer.Write(slots.Bits);
         }
     }
 
@@ -200,6 +206,9 @@ public static class CommandCodec
         reader.Require(identity.AnsweredUpTo == 0, "answered up to", (long)identity.AnsweredUpTo);
         var hasFirstSent = reader.ReadByte("first sent");
         reader.Require(hasFirstSent <= 1, "first sent", hasFirstSent);
-        return new SettleOutcomeCommand(stamp, identity.Id, hasFirstSent == 1 ? reader.ReadWallTime("first sent") : null);
+        return new SettleOutcomeCommand(stamp, identity.Id, hasFirstSent == 1 ? reader.ReadWallTime("first sent") : null)
+        {
+            Slots = identity.IsPerSlot ? new SlotSet(reader.ReadUInt64("slots")) : null,
+        };
     }
 }

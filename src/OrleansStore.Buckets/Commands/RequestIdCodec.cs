@@ -8,12 +8,13 @@ namespace OrleansStore.Buckets.Commands;
 /// <code>
 /// little-endian
 /// identity   form 1 | Session: session id 16, sequence 8, answered up to 8
-///                   | Opaque: length 1 (1..64), printable ASCII
+///                   | Opaque: length 1 (1..64), printable ASCII; from feature level 9, the form is 129 if the key holds per slot
 /// </code>
 /// </remarks>
 public static class RequestIdCodec
 {
     private const string Subject = "A request id";
+    private const RequestIdForm PerSlotForm = (RequestIdForm)129;
 
     /// <summary>The length of the encoding in bytes.</summary>
     public static int Measure(RequestIdentity identity) => identity.Id.Form switch
@@ -56,7 +57,7 @@ public static class RequestIdCodec
 
     internal static void Write(ref SpanWriter writer, RequestIdentity identity)
     {
-        writer.Write((byte)identity.Id.Form);
+        writer.Write((byte)(identity.IsPerSlot ? PerSlotForm : identity.Id.Form));
         if (identity.Id.Form == RequestIdForm.Session)
         {
             writer.Write(identity.Id.Session.Value);
@@ -81,8 +82,9 @@ public static class RequestIdCodec
             case RequestIdForm.Session:
                 var id = RequestId.ForSession(new SessionId(reader.ReadUInt128("session id")), reader.ReadUInt64("sequence"));
                 return new RequestIdentity(id, reader.ReadUInt64("answered up to"));
-            case RequestIdForm.Opaque:
-                return new RequestIdentity(RequestId.ForKey(Encoding.Latin1.GetString(reader.Take(reader.ReadByte("key length"), "idempotency key"))));
+            case RequestIdForm.Opaque or PerSlotForm:
+                var key = Encoding.Latin1.GetString(reader.Take(reader.ReadByte("key length"), "idempotency key"));
+                return new RequestIdentity(RequestId.ForKey(key)) { IsPerSlot = form == PerSlotForm };
             default:
                 reader.Require(form != default, "request id form", 0);
                 throw new UnknownCommandException($"This release does not support request ids of form {(byte)form}.");

@@ -35,4 +35,7 @@ public sealed class SettleOutcomeCommand : BucketCommand
 
     /// <summary>When the first attempt was sent, by the caller's clock, or null if unknown.</summary>
     public WallTime? FirstSent { get; }
+
+    /// <summary>The only slots for which an idempotency key is settled; null for the whole bucket. It needs feature level 9.</summary>
+    internal SlotSet? Slots { get; init; }
 }

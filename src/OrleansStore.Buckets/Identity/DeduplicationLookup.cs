@@ -13,7 +13,7 @@ internal readonly record struct DeduplicationLookup(Admission Admission, WriteRe
     {
         var reader = new SpanReader(memory.Span, "A remembered answer");
         var remembered = new Fingerprint(reader.ReadUInt128("fingerprint"));
-        var answer = AnswerCodec.Read(ref reader);
+        var answer = SessionResultItem.ReadAnswer(ref reader);
 
         // An outcome query that settled a request as "never applied" did not know its content, so there is no fingerprint to compare.
         return content is null || answer.Status == WriteStatus.NeverApplied || content == remembered

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Identity;
@@ -22,13 +23,22 @@ internal sealed class Session(SessionId id, WallTime lastUse, ulong answeredUpTo
     /// <summary>The sequence number up to which the client has acknowledged all results.</summary>
     public ulong AnsweredUpTo { get; private set; } = answeredUpTo;
 
+    /// <summary>The slots of all its decided requests, including the acknowledged ones.</summary>
+    public SlotSet Slots { get; set; }
+
     /// <summary>The results in order of their sequence numbers. Valid until the next change.</summary>
     public ReadOnlySpan<SessionResultItem> Results => CollectionsMarshal.AsSpan(_results);
 
     /// <summary>An estimate of its memory, including its entries in the table.</summary>
     public long Bytes { get; private set; } = SessionOverheadBytes;
 
-    public Session Copy() => new(id, LastUse, AnsweredUpTo) { _results = [.. _results], Bytes = Bytes };
+    /// <summary>Returns a copy with the results that concern some slots.</summary>
+    public Session CopyFor(SlotSet slots)
+    {
+        var copy = new Session(id, LastUse, AnsweredUpTo) { Slots = Slots, _results = _results.FindAll(result => result.Slots.Overlaps(slots)) };
+        copy.Bytes += copy._results.Sum(static result => (long)result.Bytes.Length + ResultOverheadBytes);
+        return copy;
+    }
 
     public SessionResultItem? FindResult(ulong sequence) => Search(sequence) is >= 0 and var index ? _results[index] : null;
 

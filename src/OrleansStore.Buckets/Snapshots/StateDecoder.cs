@@ -21,7 +21,7 @@ public sealed class StateDecoder
     private const string Subject = "A state";
 
     // Key items are the largest: length, time, text, fingerprint, answer with all outcomes.
-    private const int MaxAnswerItemBytes = KeyItem.KeyOffset + RequestId.MaxKeyLength + Fingerprint.Bytes + AnswerCodec.MaxBytes;
+    private const int MaxAnswerItemBytes = KeyItem.KeyOffset + KeyItem.MaxTextBytes + Fingerprint.Bytes + AnswerCodec.MaxBytes;
 
     private readonly XxHash64 _hash = new();
     private StateBuilder? _builder;
@@ -53,6 +53,8 @@ public sealed class StateDecoder
 
     /// <summary>Whether all bytes were received.</summary>
     public bool IsCompleted => _section == StateSection.End;
+
+    private bool HasSlots => _builder!.FeatureLevel >= FeatureLevels.RequestSlots;
 
     /// <summary>Takes the next bytes of the encoding.</summary>
     /// <param name="bytes">Any number of bytes. They are copied.</param>
@@ -166,12 +168,13 @@ public sealed class StateDecoder
         var max = _section switch
         {
             StateSection.Records or StateSection.History => PackedRecord.MaxExtendedBytes,
-            StateSection.Sessions => SessionItem.TotalBytes,
+            StateSection.Sessions => HasSlots ? SessionItem.MaxBytes : SessionItem.MinBytes,
             StateSection.Parts => PartItem.MaxBytes,
             StateSection.Settings => CommandCodec.MaxOverheadBytes + SetLogOnlyReplicasCommand.MaxBodyBytes + VersionRules.MaxBytes,
             _ => MaxAnswerItemBytes,
         };
-        var length = reader.ReadLength("item length", _section == StateSection.Sessions ? max : 1, max);
+        var length = reader.ReadLength("item length", _section == StateSection.Sessions ? SessionItem.MinBytes : 1, max);
+        reader.Require(_section != StateSection.Sessions || length is SessionItem.MinBytes or SessionItem.MaxBytes, "item length", length);
         if (_section == StateSection.History)
         {
             _eventKind = (ChangeKind)reader.ReadByte("event kind");
@@ -239,7 +242,7 @@ public sealed class StateDecoder
     {
         var reader = new SpanReader(bytes, "A session's result");
         _ = reader.Take(SessionResultItem.KeyBytes + Fingerprint.Bytes, "session, sequence and fingerprint");
-        var answer = AnswerCodec.Read(ref reader);
+        var answer = HasSlots ? SessionResultItem.ReadAnswer(ref reader) : AnswerCodec.Read(ref reader);
         RequireAscending<SessionResultBySequence>(bytes);
         _builder!.AddSessionResult(new SessionResultItem(bytes), answer.Revision);
     }
@@ -248,9 +251,11 @@ public sealed class StateDecoder
     {
         var reader = new SpanReader(bytes, "An idempotency key");
         var length = reader.ReadByte("length");
-        reader.Require(length is >= 1 and <= RequestId.MaxKeyLength, "length", length);
+        reader.Require(length is >= 1 and <= KeyItem.MaxTextBytes, "length", length);
         _ = reader.Take(KeyItem.KeyOffset - KeyItem.TimeOffset, "time");
         var text = reader.Take(length, "text");
+        text = HasSlots && KeyItem.SlotsOf(text) != SlotSet.All ? text[1..] : text;
+        reader.Require(text.Length is >= 1 and <= RequestId.MaxKeyLength, "length", length);
         reader.Require(!text.ContainsAnyExceptInRange((byte)' ', (byte)'~'), "text", length);
         _ = reader.ReadUInt128("fingerprint");
         var answer = AnswerCodec.Read(ref reader);

@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
@@ -7,7 +8,7 @@ using OrleansStore.Placement.Hashing;
 namespace OrleansStore.Buckets.Splits;
 
 /// <summary>Divides a state into the two that follow its split. It is created in a turn, and any thread may then run it once.</summary>
-/// <remarks>Both halves have the revision, time, settings and remembered results. Only the parent keeps the votes on transactions.</remarks>
+/// <remarks>Both halves have the revision, time and settings, and the remembered results of their slots. Only the parent keeps the votes.</remarks>
 internal sealed class StateSplit
 {
     private readonly HashRange _range;
@@ -19,7 +20,9 @@ internal sealed class StateSplit
     public StateSplit(BucketState state, HashRange range)
     {
         Invariant.Check(state.IsHollow || CanSplit(state, range), $"a leader proposes the split of {range} only for a state that allows it");
-        (_range, _view, _parent, _child) = (range, state.TakeView(), state.CopyWithoutRecords(withVotes: true), state.CopyWithoutRecords(withVotes: false));
+        (_range, _view) = (range, state.TakeView());
+        _parent = state.CopyWithoutRecords(withVotes: true, SlotSet.Of(range.Kept));
+        _child = state.CopyWithoutRecords(withVotes: false, SlotSet.Of(range.Child));
         _history = HistoryShare.Of(state, range);
     }
 
@@ -58,6 +61,7 @@ internal sealed class StateSplit
 
     private void Begin(StateParts half, TableHalf? stored, HistoryShare history)
     {
+        half.Keys.Divide(SlotSet.Of(history.Hashes), stored is null ? null : (stored.Pin!.Tables, stored.KeyCount, stored.KeyBytes));
         if (stored is not null)
         {
             half.Tables.AttachHalf(stored.Pin!.Tables, stored.Totals);

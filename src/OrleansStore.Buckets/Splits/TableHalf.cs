@@ -1,5 +1,7 @@
 using System.Buffers;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Buckets.Tables;
@@ -8,7 +10,7 @@ using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.Splits;
 
-/// <summary>Copies one half of a bucket's stored records and its share of the events into a new table, together with all idempotency keys.</summary>
+/// <summary>Copies one half of a bucket's stored records and idempotency keys, and its share of the events, into a new table.</summary>
 /// <param name="child">The hashes that the child takes.</param>
 /// <param name="history">The events of this half.</param>
 internal sealed class TableHalf(HashRange child, HistoryShare history)
@@ -17,6 +19,10 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
 
     /// <summary>The totals of the records, once the changes have been enumerated.</summary>
     public RecordTotals Totals { get; private set; }
+
+    public int KeyCount { get; private set; }
+
+    public long KeyBytes { get; private set; }
 
     /// <summary>The pinned result. The caller sets it when it has written the table, and releases it.</summary>
     public TablePin? Pin { get; set; }
@@ -32,13 +38,13 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         return new TableFlush(Basis: null, changes, bytes, bytes, Floors: []);
     }
 
-    /// <summary>Returns a flush on top of the source that removes the other half's records. It needs little space, but keeps all events.</summary>
+    /// <summary>Returns a flush on top of the source that removes the other half's records and keys. It needs little space, but keeps all events.</summary>
     /// <inheritdoc cref="ToTableFlush"/>
     public TableFlush ToRemovals(ITableSet source, StoredTotals whole)
     {
-        var changes = Enum.GetValues<TableSection>().Where(static section => section <= TableSection.RecordsByOwner)
+        var changes = Enum.GetValues<TableSection>().Where(static section => section < TableSection.Events)
             .SelectMany(section => RemoveOthers(source, section));
-        var bytes = TypicalRemovalBytes * ((long)whole.Records.Count + whole.Records.Expiring + whole.Records.Owned) / 2;
+        var bytes = TypicalRemovalBytes * ((long)whole.Records.Count + whole.Records.Expiring + whole.Records.Owned + (2L * whole.Keys)) / 2;
         return new TableFlush(source, changes, bytes, whole.LiveBytes - (whole.Records.Bytes / 2), HistoryEntries.FloorsOf(whole.Compacted));
     }
 
@@ -47,7 +53,7 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         using var cursor = source.Seek([(byte)section]);
         while (cursor.MoveNext())
         {
-            if (!TryCount(section, new PackedRecord(StoredItems<ByKey>.Decode(cursor.Key, cursor.Value))))
+            if (!TryCount(section, StoredItems<ByKey>.Decode(cursor.Key, cursor.Value)))
             {
                 yield return new TableChange(cursor.Key.ToArray(), Value: default, Weight: -1);
             }
@@ -60,7 +66,7 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         using var cursor = source.Seek([(byte)section]);
         while (cursor.MoveNext())
         {
-            if (section > TableSection.RecordsByOwner || TryCount(section, new PackedRecord(StoredItems<ByKey>.Decode(cursor.Key, cursor.Value))))
+            if (TryCount(section, StoredItems<ByKey>.Decode(cursor.Key, cursor.Value)))
             {
                 buffer.ResetWrittenCount();
                 buffer.Write(cursor.Key);
@@ -68,6 +74,20 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
                 yield return new TableChange(buffer.WrittenMemory[..cursor.Key.Length], buffer.WrittenMemory[cursor.Key.Length..], Weight: 1);
             }
         }
+    }
+
+    private bool TryCount(TableSection section, byte[] item) =>
+        section <= TableSection.RecordsByOwner ? TryCount(section, new PackedRecord(item)) : TryCount(section, new KeyItem(item));
+
+    private bool TryCount(TableSection section, KeyItem key)
+    {
+        var isOwn = key.Slots.Overlaps(SlotSet.Of(history.Hashes));
+        if (isOwn && section == TableSection.IdempotencyKeys)
+        {
+            (KeyCount, KeyBytes) = (KeyCount + 1, KeyBytes + key.Bytes.Length);
+        }
+
+        return isOwn;
     }
 
     /// <summary>Counts a record or its entry in an index, if it belongs to this half.</summary>

@@ -40,7 +40,8 @@ internal readonly record struct BucketShare(int SlotBits, int Splits)
     /// <summary>The factor of the records that one command lets expire, and of the contents of files that are removed together.</summary>
     public int WorkFactor => Math.Min(Slots, MaxWorkFactor);
 
-    private int Slots => 1 << Math.Max(0, SlotBits - Splits);
+    /// <summary>The number of slots that the bucket has; at least 1.</summary>
+    public int Slots => 1 << Math.Max(0, SlotBits - Splits);
 
     /// <summary>Returns the share of each bucket of a keyspace, as of its completed doublings.</summary>
     public static BucketShare Of(PlacementMap map) =>

@@ -135,6 +135,9 @@ public sealed class BucketState
     /// <inheritdoc cref="SessionTable.Bytes"/>
     internal long SessionBytes => _state.Sessions.Bytes;
 
+    /// <inheritdoc cref="SessionTable.SweepTime"/>
+    internal WallTime? SessionSweepTime => _state.Sessions.SweepTime;
+
     internal long CopiedNodes => _state.Records.CopiedNodes;
 
     /// <summary>The revision below which reads of the past fail even if the history has it. <see cref="Revision.None"/> if there is none.</summary>
@@ -329,7 +332,7 @@ public sealed class BucketState
     internal Action? PrepareRehearsal(ReadOnlyMemory<byte> data) => data.IsEmpty ? null : Rehearsal.Prepare(_state, CommandCodec.Decode(data));
 
     /// <inheritdoc cref="StateParts.CopyWithoutRecords"/>
-    internal StateParts CopyWithoutRecords(bool withVotes) => _state.CopyWithoutRecords(withVotes);
+    internal StateParts CopyWithoutRecords(bool withVotes, SlotSet slots) => _state.CopyWithoutRecords(withVotes, slots);
 
     /// <summary>Returns a log-only state with the same settings.</summary>
     internal BucketState ToLogOnly() => new(_state.Settings.ToLogOnly());
@@ -355,6 +358,9 @@ public sealed class BucketState
     /// <inheritdoc cref="SessionTable.FindShortage"/>
     internal WriteStatus? FindSessionShortage(RequestIdentity identity, WallTime now, double use) =>
         _state.Sessions.FindShortage(identity, now, use, Policy.CountFactor);
+
+    /// <inheritdoc cref="SessionTable.CountIdle"/>
+    internal int CountIdleSessions(WallTime now, int limit) => _state.Sessions.CountIdle(now, limit);
 
     /// <inheritdoc cref="Deduplicator.IsTooOld"/>
     internal bool IsTooOld(WallTime made, WallTime now) => _state.Deduplicator.IsTooOld(made, now);

@@ -34,6 +34,9 @@ public static class FeatureLevels
     /// <summary>The level of release 0.8. The release notes list the changes that wait for it.</summary>
     internal const ushort GrowingKeyspaces = 8;
 
+    /// <summary>The level of release 0.9. From here on a growing keyspace remembers each request only in the slots of its keys.</summary>
+    internal const ushort RequestSlots = 9;
+
     /// <summary>The highest level that this version knows; what a member announces.</summary>
-    public const ushort Supported = GrowingKeyspaces;
+    public const ushort Supported = RequestSlots;
 }

@@ -21,7 +21,8 @@ internal static class Rehearsal
             _ => (null, default(RequestId)),
         };
         var key = id.Form == RequestIdForm.Opaque ? id.Key : null;
-        if (!(state.Records.NextExpiry <= command.Stamp) && state.Keys.IsCached(key, command.Stamp)
+        var slots = key is not null && state.Settings.RemembersSlots ? SlotSet.Of(transaction!) : default;
+        if (!(state.Records.NextExpiry <= command.Stamp) && state.Keys.IsCached(key, slots, command.Stamp)
             && (transaction is null ? [] : ListSingleKeys(transaction)) is { } keys)
         {
             return PrepareLookups(state.Records.Reader, keys);
@@ -30,7 +31,7 @@ internal static class Rehearsal
         var copy = state.ForkRecords(withHistory: false);
         return () =>
         {
-            _ = key is null ? default : copy.Keys.Recall(key, content: null, factor: 1);
+            _ = key is null ? default : copy.Keys.Recall(key, content: null, factor: 1, slots);
             new BucketState(copy).Run(
                 transaction is null ? new AdvanceTimeCommand(command.Stamp) : new TransactionCommand(command.Stamp, default, transaction));
         };

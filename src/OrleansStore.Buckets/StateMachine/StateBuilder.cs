@@ -78,7 +78,10 @@ internal sealed class StateBuilder
     {
         Require(answered <= Revision, "an answer is newer than the revision");
         Require(key.RememberedAt <= AppliedTime, "a key was remembered in the future");
-        Require(_state.Keys.Count < CountFactor * Limits.MaxKeys, "there are more idempotency keys than allowed");
+
+        // A request is admitted if one item fits, and then stores one for each of its slots.
+        var itemsPerRequest = _state.Settings.RemembersSlots ? SlotSet.Count : 1;
+        Require(_state.Keys.Count < itemsPerRequest * CountFactor * Limits.MaxKeys, "there are more idempotency keys than allowed");
         _state.Keys.Restore(key);
     }
 

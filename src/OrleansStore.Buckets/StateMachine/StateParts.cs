@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Records;
@@ -83,7 +84,7 @@ internal sealed class StateParts
     public StateParts Fork()
     {
         var settings = Settings.Fork();
-        return new StateParts(settings, Journal.Fork(settings), Records.Fork(), Sessions.Fork(), Keys.Fork(), Parts.Fork(), Tables.Current);
+        return new StateParts(settings, Journal.Fork(settings), Records.Fork(), Sessions.Fork(SlotSet.All), Keys.Fork(), Parts.Fork(), Tables.Current);
     }
 
     /// <summary>Returns a copy without sessions and votes, in constant time. No command may be applied to a copy with the history.</summary>
@@ -95,11 +96,11 @@ internal sealed class StateParts
             settings, journal, Records.Fork(), new SessionTable(settings.Limits), Keys.Fork(), new PartTable(settings.Limits), Tables.Current);
     }
 
-    /// <summary>Returns an independent copy without records and history. It must get tables if this state has any.</summary>
-    public StateParts CopyWithoutRecords(bool withVotes)
+    /// <summary>Returns a copy without records, history and the sessions of other slots. It must get tables if this state has any.</summary>
+    public StateParts CopyWithoutRecords(bool withVotes, SlotSet slots)
     {
         var settings = Settings.Copy();
         return new StateParts(
-            settings, Journal.Fork(settings), new RecordTable(), Sessions.Fork(), Keys.Fork(), withVotes ? Parts.Fork() : new PartTable(settings.Limits));
+            settings, Journal.Fork(settings), new RecordTable(), Sessions.Fork(slots), Keys.Fork(), withVotes ? Parts.Fork() : new PartTable(settings.Limits));
     }
 }

@@ -77,11 +77,10 @@ internal sealed class StateTables(RecordTable records, KeyTable keys, ChangeJour
         SwitchTo(pin);
     }
 
-    /// <summary>Completes a copy without records with its half of the tables, and adds a pin to them.</summary>
+    /// <summary>Completes a copy without records with its half of the tables, and adds a pin to them. Its keys must have been divided.</summary>
     public void AttachHalf(ITableSet tables, RecordTotals totals)
     {
         records.Attach(tables, totals);
-        keys.Use(tables);
         SwitchTo(PinInUse(tables));
     }
 

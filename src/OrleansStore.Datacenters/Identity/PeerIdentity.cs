@@ -27,9 +27,10 @@ public sealed record PeerIdentity
     /// <item><term>7</term><description>Release 0.6.</description></item>
     /// <item><term>8</term><description>Release 0.7.</description></item>
     /// <item><term>9</term><description>Release 0.8.</description></item>
+    /// <item><term>10</term><description>Release 0.9.</description></item>
     /// </list>
     /// </remarks>
-    public const uint CurrentFeatureLevel = 9;
+    public const uint CurrentFeatureLevel = 10;
 
     /// <summary>The <see cref="BucketCount"/> of a store whose default keyspace grows. It differs from every valid count.</summary>
     internal const int AutomaticBuckets = int.MaxValue;

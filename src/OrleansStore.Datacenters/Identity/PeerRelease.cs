@@ -47,6 +47,7 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
                 : linkLevel == PeerIdentity.GrowthLevel ? FeatureLevels.Growth
                 : linkLevel == PeerIdentity.GrowthLevel + 1 ? FeatureLevels.Hardening
                 : linkLevel == PeerIdentity.GrowthLevel + 2 ? FeatureLevels.Contention
+                : linkLevel == PeerIdentity.GrowthLevel + 3 ? FeatureLevels.GrowingKeyspaces
                 : FeatureLevels.Supported,
             levels.Store, levels.Store, 0, string.Empty);
 

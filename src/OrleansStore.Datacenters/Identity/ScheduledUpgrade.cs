@@ -10,9 +10,9 @@ namespace OrleansStore.Datacenters.Identity;
 /// 15 bits of the formation record that the first release neither reads nor keeps:
 /// <code>
 /// bits  0 to 11   since when, in units of ten minutes, modulo 4,096 (four weeks)
-/// bits 12 to 14   the level; 0 for none, and 1 for level 8
+/// bits 12 to 14   the level modulo 9, but 1 for level 8; all 15 bits are 0 if no upgrade is pending
 /// </code>
-/// No store is ever upgraded to level 1. A release that reads level 8 as that one therefore drops the upgrade, as a rollback must.
+/// No store is ever upgraded to level 0 or 1. A release that reads level 9 or 8 as one of those therefore drops the upgrade, as a rollback must.
 /// A store that was stopped for weeks may wait again, but it is never upgraded early.
 /// </remarks>
 /// <param name="Packed">The bits.</param>
@@ -23,15 +23,18 @@ internal readonly record struct ScheduledUpgrade(ushort Packed)
 
     private const int TimeBits = 12;
     private const int TimeMask = (1 << TimeBits) - 1;
-    private const int MaxLevel = 8;
-    private const int CodeOfMaxLevel = 1;
     private static readonly TimeSpan Unit = TimeSpan.FromMinutes(10);
 
     /// <summary>No upgrade is pending.</summary>
     public static ScheduledUpgrade None => default;
 
     /// <summary>The level that the floor is to rise to; 0 for none.</summary>
-    public ushort Level => (ushort)(Packed >> TimeBits == CodeOfMaxLevel ? MaxLevel : Packed >> TimeBits);
+    public ushort Level => (Packed >> TimeBits) switch
+    {
+        0 when Packed != 0 => FeatureLevels.RequestSlots,
+        1 => FeatureLevels.GrowingKeyspaces,
+        var code => (ushort)code,
+    };
 
     /// <summary>Returns the level if its delay has elapsed, or 0 otherwise.</summary>
     public ushort DueLevel(DateTimeOffset now) => IsOver(now) ? Level : (ushort)0;
@@ -39,9 +42,11 @@ internal readonly record struct ScheduledUpgrade(ushort Packed)
     /// <summary>Starts the delay for a level.</summary>
     public static ScheduledUpgrade Begin(ushort level, DateTimeOffset now)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(level, MaxLevel);
-        var code = level == MaxLevel ? CodeOfMaxLevel : level;
-        return level <= FeatureLevels.Initial ? None : new((ushort)((code << TimeBits) + (int)(UnitsOf(now) & TimeMask)));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(level, FeatureLevels.RequestSlots);
+        var code = level switch { FeatureLevels.RequestSlots => 0, FeatureLevels.GrowingKeyspaces => 1, _ => level };
+
+        // If all bits would be 0, the delay begins one unit later.
+        return level <= FeatureLevels.Initial ? None : new((ushort)Math.Max(1, (code << TimeBits) + (int)(UnitsOf(now) & TimeMask)));
     }
 
     /// <summary>Creates an upgrade that is due immediately. It is for a new store, which no older release has ever run.</summary>

@@ -20,7 +20,7 @@ internal readonly record struct ReplicaLoad(ulong Bucket, long Bytes, float Rate
 
     public bool Leads { get; init; }
 
-    /// <summary>Whether it leads, its turns took more than half of the last minute, and another processor could take some of them.</summary>
+    /// <summary>Whether it leads, its turns took more than half of the last minute, and a split would give some of them to another processor.</summary>
     public bool IsBusy { get; init; }
 
     /// <summary>Whether the topology assigns it to this silo, but it is not a full member of its group yet.</summary>

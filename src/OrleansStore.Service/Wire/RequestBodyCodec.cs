@@ -10,7 +10,7 @@ namespace OrleansStore.Service.Wire;
 /// little-endian; v = varint (PayloadHeader)
 /// body      OverFileQuota 1 and OverQuota 1, each only if over that quota | request kind 1 | by kind:
 /// Write     identity (Buckets' RequestIdCodec) | transaction (Buckets' TransactionCodec); RememberedWrite the same
-/// Outcome   identity of a form other than None, answered up to = 0 | first sent: 0, or 1 and 8, Unix milliseconds
+/// Outcome   identity of a form other than None, answered up to = 0 | first sent: 0, or 1 and 8, Unix milliseconds | slots 8, if the key holds per slot
 /// Read      consistency | key (RecordCodec)
 /// Page      consistency | options 1: bit 0 with values, bits 1 and 2 the moment: 0 now, 1 a revision v, 2 a time 8,
 ///             3 what was deleted since a time 8 (from feature level 3 on), bit 3 with a delimiter, bit 4 with totals (both from level 4 on),
@@ -216,11 +216,16 @@ internal static class RequestBodyCodec
             throw new ArgumentException($"The time {outcome.FirstSent} cannot be sent.", nameof(outcome));
         }
 
-        WriteIdentity(ref writer, new RequestIdentity(outcome.RequestId));
+        WriteIdentity(ref writer, new RequestIdentity(outcome.RequestId) { IsPerSlot = outcome.Slots is not null });
         writer.Byte((byte)(outcome.FirstSent is null ? 0 : 1));
         if (outcome.FirstSent is { } firstSent)
         {
             writer.Fixed64((ulong)firstSent.UnixMilliseconds);
+        }
+
+        if (outcome.Slots is { } slots)
+        {
+            writer.Fixed64(slots.Bits);
         }
     }
 
@@ -230,7 +235,10 @@ internal static class RequestBodyCodec
         reader.Require(identity.Id.Form != RequestIdForm.None, "request id form", (ulong)identity.Id.Form);
         reader.Require(identity.AnsweredUpTo == 0, "answered up to", identity.AnsweredUpTo);
         var hasFirstSent = reader.Options("first sent", 1) == 1;
-        return new OutcomeRequest(identity.Id, hasFirstSent ? reader.Time("first sent", allowZero: true) : null, deadline);
+        return new OutcomeRequest(identity.Id, hasFirstSent ? reader.Time("first sent", allowZero: true) : null, deadline)
+        {
+            Slots = identity.IsPerSlot ? new SlotSet(reader.Fixed64("slots")) : null,
+        };
     }
 
     private static ReadRequest ReadRead(ref WireReader reader, MonotonicTime deadline)

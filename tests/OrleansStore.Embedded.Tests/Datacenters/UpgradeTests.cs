@@ -61,6 +61,7 @@ public sealed class UpgradeTests
     [InlineData(6, FeatureLevels.Growth, "0.5.0")]
     [InlineData(7, FeatureLevels.Hardening, "0.6.0")]
     [InlineData(8, FeatureLevels.Contention, "0.7.0")]
+    [InlineData(9, FeatureLevels.GrowingKeyspaces, "0.8.0")]
     public void StoreOfAnEarlierRelease_StaysAtItsLevel_UntilTheUpgradeIsFinalized(uint linkLevel, ushort level, string name)
     {
         var earlier = new ProgramRelease(linkLevel, level, name);

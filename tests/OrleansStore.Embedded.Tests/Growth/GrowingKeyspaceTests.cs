@@ -1,6 +1,8 @@
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Replicas.Moves;
+using OrleansStore.Service.Replicas.Turns;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
@@ -98,6 +100,23 @@ public sealed class GrowingKeyspaceTests
         var whole = early.Add(start + TimeSpan.FromMinutes(1), before + TimeSpan.FromSeconds(turnSeconds), splits);
 
         Assert.Equal((false, isBusy), (early.IsBusy, whole.IsBusy));
+    }
+
+    [Theory]
+    [InlineData("{cart}/", false)]
+    [InlineData("cart/", true)]
+    public void BusyReplica_CountsOnlyIfASplitDividesItsLoad(string prefix, bool isBusy)
+    {
+        var (start, halves) = (new MonotonicTime(TimeSpan.TicksPerHour), new HalfLoad(5_000, 5_000));
+        var early = default(TurnShare).Add(start, TimeSpan.Zero, 0, halves);
+
+        // Every tenth request is for another key.
+        foreach (var key in Enumerable.Range(0, 200).Select(number => number % 10 == 0 ? $"{number}" : $"{prefix}{number}"))
+        {
+            halves = halves.Add(new WriteRequest(default, Transaction.Of(PutOf(key, "v")), MonotonicTime.Never), bucketSlots: 64);
+        }
+
+        Assert.Equal(isBusy, early.Add(start + TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(59), 0, halves).IsBusy);
     }
 
     [Theory]

@@ -97,6 +97,15 @@ public sealed class UpgradeDeciderTests
     });
 
     [Fact]
+    public void Level9_WaitsADay_WheneverItIsScheduled() => Assert.All(Enumerable.Range(0, 4096), static unit =>
+    {
+        var now = Start + TimeSpan.FromMinutes(10 * unit);
+        var upgrade = ScheduledUpgrade.Begin(9, now);
+        Assert.Equal((0, 9), (upgrade.DueLevel(now + TimeSpan.FromHours(24)), upgrade.DueLevel(now + TimeSpan.FromHours(25))));
+        Assert.Equal(9, ScheduledUpgrade.WithoutWait(9, now).DueLevel(now));
+    });
+
+    [Fact]
     public void NewData_NeedNotWait() => Assert.True(ScheduledUpgrade.WithoutWait(2, Start).IsOver(Start));
 
     // The argument of FloorDecider over random orders of what is heard, restarts under other releases, and a clock that jumps.

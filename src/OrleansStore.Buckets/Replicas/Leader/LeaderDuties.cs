@@ -12,6 +12,7 @@ internal sealed class LeaderDuties
 {
     // The records that the commands of one round of replication let expire. Requests for the others wait, but applying more would delay all requests.
     private const int MaxExpirationsPerRound = 8192;
+    private const int MaxSessionEndsPerRound = 1024;
 
     private readonly RaftCore _core;
     private readonly AppliedState _applied;
@@ -102,7 +103,7 @@ internal sealed class LeaderDuties
         }
     }
 
-    /// <summary>Proposes a shorter history, the deadlines of leases and locks, and one round of commands at a time that expire locks or records.</summary>
+    /// <summary>Proposes a shorter history, the deadlines of leases and locks, and one round of commands at a time that end what has expired.</summary>
     /// <param name="acceptsWrites">Whether there is capacity for the checkpoints of locks.</param>
     /// <returns>Whether the deletion of expired locks was proposed.</returns>
     public bool ProposeExpiries(bool acceptsWrites)
@@ -137,8 +138,23 @@ internal sealed class LeaderDuties
                 _proposals.AddOwn(new AdvanceTimeCommand(now));
             }
         }
+        else if (!_proposals.IsExpiryPending && _applied.State.SessionSweepTime <= _clock.ReadBucketTime())
+        {
+            ProposeSessionSweep();
+        }
 
         return false;
+    }
+
+    // Even if no session is idle, one command is needed to find the next time.
+    private void ProposeSessionSweep()
+    {
+        _proposals.IsExpiryPending = true;
+        var (now, state) = (_clock.ReadBucketTime(), _applied.State);
+        for (var left = state.CountIdleSessions(now, MaxSessionEndsPerRound); left >= 0; left -= state.Limits.MaxSessionEndsPerCommand)
+        {
+            _proposals.AddOwn(new AdvanceTimeCommand(now));
+        }
     }
 
     private void OnTenureBegan()

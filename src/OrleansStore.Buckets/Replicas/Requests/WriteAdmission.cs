@@ -7,15 +7,13 @@ using OrleansStore.Buckets.Replicas.Members;
 using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.Restores;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.StateMachine.Deduplication;
 
 namespace OrleansStore.Buckets.Replicas.Requests;
 
 /// <summary>Finds the reasons for which a leader refuses a transaction before proposing it: capacity, quotas, restores and feature levels.</summary>
 internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions conditions, SettingsProposer settings, Leadership leadership, FlushBarrier flushes)
 {
-    // Every bucket may keep a few sessions, whatever the other buckets of its keyspace hold.
-    private const int FreeSessionBytes = 8 * 1024;
-
     private BucketState State => applied.State;
 
     /// <summary>Returns the status with which a write is refused for lack of disk space or memory, or null if it may proceed.</summary>
@@ -27,7 +25,7 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
 
     /// <summary>Returns the status with which a request is refused because there is no room for its session or its result, or null.</summary>
     public WriteStatus? FindSessionShortage(RequestIdentity identity, WallTime now) => identity.Id.Form == RequestIdForm.Session
-        ? State.FindSessionShortage(identity, now, State.SessionBytes > FreeSessionBytes ? conditions.ReadSessionUse() : 0)
+        ? State.FindSessionShortage(identity, now, State.SessionBytes > SessionTable.FreeBytes ? conditions.ReadSessionUse() : 0)
         : null;
 
     /// <summary>Whether a quota refuses a request. Locks and leases have their own limit, so that their holders can clean up.</summary>

@@ -27,7 +27,8 @@ internal sealed class WriteHandler(
         else if (TimeBasedKey.MadeAt(request.Identity.Id.Key) is { } made && State.IsTooOld(made, command.Stamp))
         {
             // The key may have been forgotten, so the write must not be applied. Settling that in the log also stops attempts that are still in flight.
-            proposals.Add(token, request, new SettleOutcomeCommand(command.Stamp, request.Identity.Id, made));
+            SlotSet? slots = request.Identity.IsPerSlot ? SlotSet.Of(request.Transaction) : null;
+            proposals.Add(token, request, new SettleOutcomeCommand(command.Stamp, request.Identity.Id, made) { Slots = slots });
         }
         else if ((admission.FindShortage(request.Transaction) ?? admission.FindSessionShortage(request.Identity, command.Stamp)) is { } shortage)
         {
@@ -73,7 +74,7 @@ internal sealed class WriteHandler(
         }
         else
         {
-            proposals.Add(token, request, new SettleOutcomeCommand(clock.ReadBucketTime(), request.RequestId, request.FirstSent));
+            proposals.Add(token, request, new SettleOutcomeCommand(clock.ReadBucketTime(), request.RequestId, request.FirstSent) { Slots = request.Slots });
         }
     }
 

@@ -17,13 +17,19 @@ internal sealed class DueTimeKeeper(RaftCore core, AppliedState applied, Replica
     private MonotonicTime? _neededLeaderAt;
 
     /// <inheritdoc cref="BucketReplica.WakeAt"/>
-    public WallTime? WakeAt => !core.Config.IsVoter(core.Id) ? null : replay.IsActive ? _stored : IsAlwaysDue ? Always : applied.State.NextDueTime;
+    public WallTime? WakeAt => !core.Config.IsVoter(core.Id) ? null : replay.IsActive ? _stored : IsAlwaysDue ? Always : NextDueTime;
 
     /// <summary>Whether the bucket is stored as always due although it no longer needs a leader, so that a later flush must store another time.</summary>
     public bool IsLingering => _stored == Always && !applied.State.NeedsLeader;
 
     /// <summary>Whether that flush is due. A sole voter sends no heartbeats, so nothing else may cause one.</summary>
     public bool HasLingered => IsLingering && WakeAt != _stored;
+
+    private WallTime? NextDueTime => (applied.State.NextDueTime, applied.State.SessionSweepTime) switch
+    {
+        ({ } expiry, { } sweep) => expiry < sweep ? expiry : sweep,
+        var (expiry, sweep) => expiry ?? sweep,
+    };
 
     // The lingering ends when the replica sleeps. Otherwise it would be woken at once, replay the old locks in its log, and never stay asleep.
     private bool IsAlwaysDue =>

@@ -11,6 +11,9 @@ internal sealed class BucketSettings(BucketLimits limits, ushort featureLevel = 
 
     public BucketPolicy Policy { get; private set; }
 
+    /// <summary>Whether requests are remembered by the slots of their keys, so that a split divides them like the records.</summary>
+    public bool RemembersSlots => FeatureLevel >= FeatureLevels.RequestSlots && Policy.SlotBits > 0;
+
     public StatelessMembers Stateless { get; private set; } = StatelessMembers.None;
 
     /// <summary>Whether the state keeps only these settings, and ignores all other commands.</summary>

@@ -8,6 +8,16 @@ namespace OrleansStore.Buckets.StateMachine.Deduplication;
 /// <summary>Remembers the results of decided requests, in the table of sessions or of idempotency keys, according to the form of the request id.</summary>
 internal sealed class Deduplicator(BucketSettings settings, ChangeJournal journal, RecordTable records, SessionTable sessions, KeyTable keys)
 {
+    // One command can store a key for each of 64 slots, and forgetting must keep up.
+    private const int SlotForgetFactor = 8;
+
+    /// <summary>Returns the slots in which a request is remembered.</summary>
+    public SlotSet SlotsOf(RequestIdentity identity, Transaction transaction) =>
+        settings.RemembersSlots && (identity.IsPerSlot || identity.Id.Form == RequestIdForm.Session) ? SlotSet.Of(transaction) : SlotSet.All;
+
+    /// <summary>Returns the slots for which an outcome query is final. A session has one result for each number, which holds in all.</summary>
+    public SlotSet SlotsOf(SettleOutcomeCommand command) => settings.RemembersSlots && command.Slots is { } slots ? slots : SlotSet.All;
+
     /// <summary>Records a use of the request's session, if it has one.</summary>
     public void Touch(RequestIdentity identity)
     {
@@ -26,16 +36,18 @@ internal sealed class Deduplicator(BucketSettings settings, ChangeJournal journa
         }
 
         // Only a retry needs its fingerprint compared. A leader would have to encode and hash the transaction to get it.
-        var lookup = Recall(command.Identity, content: null);
-        return lookup.Admission == Admission.Answered ? Recall(command.Identity, command.Content) : lookup;
+        var slots = command.Identity.IsPerSlot ? SlotsOf(command.Identity, command.Transaction) : SlotSet.All;
+        var lookup = Recall(command.Identity, content: null, slots);
+        return lookup.Admission == Admission.Answered ? Recall(command.Identity, command.Content, slots) : lookup;
     }
 
     /// <summary>Looks up a request without changing anything.</summary>
     /// <param name="identity">The identity of the request.</param>
     /// <param name="content">The fingerprint of the request; null to accept any content.</param>
-    public DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content) => identity.Id.Form == RequestIdForm.Session
+    /// <param name="slots">The slots of the request, which matter only for an idempotency key.</param>
+    public DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content, SlotSet slots) => identity.Id.Form == RequestIdForm.Session
         ? sessions.Recall(identity, content, journal.Time, records.Own.Restore.Began, settings.Policy.CountFactor)
-        : keys.Recall(identity.Id.Key!, content, settings.Policy.CountFactor);
+        : keys.Recall(identity.Id.Key!, content, settings.Policy.CountFactor, settings.RemembersSlots ? slots : default);
 
     /// <summary>Returns the result for a request that is not new.</summary>
     public WriteResult Answer(DeduplicationLookup lookup) => lookup.Admission switch
@@ -47,24 +59,24 @@ internal sealed class Deduplicator(BucketSettings settings, ChangeJournal journa
     };
 
     /// <summary>Stores the result of a new request, unless it has no request id.</summary>
-    public void Remember(RequestIdentity identity, Fingerprint content, WriteResult answer)
+    public void Remember(RequestIdentity identity, Fingerprint content, WriteResult answer, SlotSet slots)
     {
         if (identity.Id.Form == RequestIdForm.Session)
         {
-            sessions.Remember(identity, content, answer, journal.Time);
+            sessions.Remember(identity, content, answer, journal.Time, slots);
         }
         else if (identity.Id.Form == RequestIdForm.Opaque)
         {
-            keys.Remember(identity.Id.Key!, content, answer, journal.Time);
+            keys.Remember(identity.Id.Key!, content, answer, journal.Time, slots);
         }
     }
 
     /// <summary>Opens the session of a request that a later command will decide, if the request has one.</summary>
-    public void Open(RequestIdentity identity)
+    public void Open(RequestIdentity identity, SlotSet slots)
     {
         if (identity.Id.Form == RequestIdForm.Session)
         {
-            sessions.Open(identity, journal.Time);
+            sessions.Open(identity, journal.Time, slots);
         }
     }
 
@@ -79,13 +91,13 @@ internal sealed class Deduplicator(BucketSettings settings, ChangeJournal journa
     /// <summary>Whether an unknown idempotency key that was made at a time may have been used already, here or in the store that a backup came from.</summary>
     public bool IsTooOld(WallTime made, WallTime now) => now - made > settings.Limits.KeyRetention || made < records.Own.Restore.Began;
 
-    /// <summary>Sets the number of slots that each table keeps free for pending results.</summary>
+    /// <summary>Sets the number of places that each table keeps free for pending results.</summary>
     public void Reserve(int sessionResults, int keyResults) => (sessions.Reserved, keys.Reserved) = (sessionResults, keyResults);
 
     /// <summary>Ends idle sessions and evicts old idempotency keys, up to the limits for one command.</summary>
     public void ForgetOld()
     {
         sessions.EndIdle(journal.Time);
-        keys.ForgetOld(journal.Time);
+        keys.ForgetOld(journal.Time, settings.RemembersSlots ? SlotForgetFactor : 1);
     }
 }

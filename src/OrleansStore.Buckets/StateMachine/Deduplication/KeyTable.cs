@@ -1,7 +1,7 @@
-using System.Text;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Tables;
+using OrleansStore.Diagnostics;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.StateMachine.Deduplication;
@@ -10,6 +10,7 @@ namespace OrleansStore.Buckets.StateMachine.Deduplication;
 /// <remarks>
 /// The table does not know when a key was created, so it treats a retry that arrives after the retention period as a new request. The store's deadlines are at
 /// most one minute, which keeps its own retries well within that period.
+/// <para>In a growing keyspace, a request has one item for each slot of its keys, as it would in 64 buckets. An item without a slot holds for all.</para>
 /// </remarks>
 internal sealed class KeyTable(BucketLimits limits)
 {
@@ -23,7 +24,7 @@ internal sealed class KeyTable(BucketLimits limits)
     /// <summary>The time at which the most recently evicted key was stored; <see cref="WallTime.Zero"/> if no key has been evicted.</summary>
     public WallTime ForgottenThrough { get; private set; }
 
-    /// <summary>Slots reserved for pending results.</summary>
+    /// <summary>Places reserved for pending results.</summary>
     public int Reserved { get; set; }
 
     /// <summary>The size of all items.</summary>
@@ -38,17 +39,57 @@ internal sealed class KeyTable(BucketLimits limits)
     public KeyTable Fork() =>
         new(limits) { _byText = _byText.Fork(), _byTime = _byTime.Fork(), ForgottenThrough = ForgottenThrough, Reserved = Reserved, Bytes = Bytes };
 
+    /// <summary>Keeps only the items that concern one half of a split.</summary>
+    /// <param name="slots">The slots of the half.</param>
+    /// <param name="stored">Tables with its share of the stored items, and their totals; null if there are no tables.</param>
+    public void Divide(SlotSet slots, (ITableSet Tables, int Count, long Bytes)? stored)
+    {
+        var whole = _byText.View();
+        (_byText, _byTime, Bytes) = (new(), new(), 0);
+        if (stored is var (tables, count, bytes))
+        {
+            Attach(tables, count, bytes);
+        }
+
+        foreach (var text in whole.HiddenKeys.Where(text => KeyItem.SlotsOf(text).Overlaps(slots)))
+        {
+            var item = _byText.Remove(text);
+            Invariant.Check(item is not null, "a stored key is in the halves of its slots");
+            _byTime.RemoveExisting(KeyByTime.Of(item));
+            Bytes -= item.Length;
+        }
+
+        for (var cursor = whole.Resident.Seek([]); cursor.MoveNext();)
+        {
+            if (new KeyItem(cursor.Current) is var item && item.Slots.Overlaps(slots))
+            {
+                Restore(item);
+            }
+        }
+    }
+
     /// <summary>Looks up a request without changing the table.</summary>
     /// <param name="key">The idempotency key.</param>
     /// <param name="content">The fingerprint of the request; null for an outcome query.</param>
     /// <param name="factor">The factor of the limit on keys.</param>
-    public DeduplicationLookup Recall(string key, Fingerprint? content, long factor)
+    /// <param name="slots">The slots whose items count, besides the one for all.</param>
+    public DeduplicationLookup Recall(string key, Fingerprint? content, long factor, SlotSet slots)
     {
-        Span<byte> text = stackalloc byte[RequestId.MaxKeyLength];
-        text = text[..Encoding.ASCII.GetBytes(key, text)];
-        if (_byText.Current.Find(text) is { } item)
+        var known = Find(key, slot: null, content);
+        foreach (var slot in slots)
         {
-            return DeduplicationLookup.Of(new KeyItem(item).Memory, content);
+            // The request's own result is final, whatever another of its slots has learned since it forgot that result.
+            if (known?.Answer is { Status: not WriteStatus.NeverApplied })
+            {
+                break;
+            }
+
+            known = Find(key, slot, content) ?? known;
+        }
+
+        if (known is { } found)
+        {
+            return found;
         }
 
         // Expired keys count until they are evicted. They cannot keep the table full for long, because each command can evict more keys than it adds.
@@ -64,16 +105,25 @@ internal sealed class KeyTable(BucketLimits limits)
         ForgottenThrough != WallTime.Zero && firstSent - ForgottenThrough <= limits.AllowedClockLead;
 
     /// <summary>Stores the result of a request that <see cref="Recall"/> reported as new.</summary>
-    public void Remember(string key, Fingerprint content, WriteResult answer, WallTime now)
+    public void Remember(string key, Fingerprint content, WriteResult answer, WallTime now, SlotSet slots)
     {
-        var item = KeyItem.Create(key, now, content, answer);
-        Restore(new KeyItem(item));
+        Span<byte> buffer = stackalloc byte[KeyItem.MaxTextBytes];
+        if (slots == SlotSet.All)
+        {
+            Restore(new KeyItem(KeyItem.Create(KeyItem.TextOf(key, slot: null, buffer), now, content, answer)));
+            return;
+        }
+
+        foreach (var slot in slots)
+        {
+            Restore(new KeyItem(KeyItem.Create(KeyItem.TextOf(key, slot, buffer), now, content, answer)));
+        }
     }
 
-    /// <summary>Evicts expired keys, oldest first, up to the limit for one command.</summary>
-    public void ForgetOld(WallTime now)
+    /// <summary>Evicts expired keys, oldest first, up to a multiple of the limit for one command.</summary>
+    public void ForgetOld(WallTime now, long factor)
     {
-        for (var i = 0; i < limits.MaxKeyForgetsPerCommand; i++)
+        for (var i = 0; i < factor * limits.MaxKeyForgetsPerCommand; i++)
         {
             if (FindOld(now) is not { } item)
             {
@@ -98,7 +148,17 @@ internal sealed class KeyTable(BucketLimits limits)
     public void RestoreForgottenThrough(WallTime time) => ForgottenThrough = time;
 
     /// <summary>Whether a command with this key, or without one, needs no read from storage.</summary>
-    public bool IsCached(string? key, WallTime now) => FindOld(now) is null && (key is null || _byText.Current.IsCached(Encoding.ASCII.GetBytes(key)));
+    public bool IsCached(string? key, SlotSet slots, WallTime now)
+    {
+        Span<byte> buffer = stackalloc byte[KeyItem.MaxTextBytes];
+        var isCached = FindOld(now) is null && (key is null || _byText.Current.IsCached(KeyItem.TextOf(key, slot: null, buffer)));
+        foreach (var slot in slots)
+        {
+            isCached = isCached && (key is null || _byText.Current.IsCached(KeyItem.TextOf(key, slot, buffer)));
+        }
+
+        return isCached;
+    }
 
     /// <inheritdoc cref="LayeredTree{TKey}.Attach"/>
     public void Attach(ITableSet tables, int count, long bytes)
@@ -121,6 +181,11 @@ internal sealed class KeyTable(BucketLimits limits)
         _byText.Rebase(flushed.ByText, tables);
         _byTime.Rebase(flushed.ByTime, tables);
     }
+
+    private DeduplicationLookup? Find(string key, int? slot, Fingerprint? content) =>
+        _byText.Current.Find(KeyItem.TextOf(key, slot, stackalloc byte[KeyItem.MaxTextBytes])) is { } item
+            ? DeduplicationLookup.Of(new KeyItem(item).Memory, content)
+            : null;
 
     private byte[]? FindOld(WallTime now) => _byTime.First() is { } item && now - new KeyItem(item).RememberedAt >= limits.KeyRetention ? item : null;
 }

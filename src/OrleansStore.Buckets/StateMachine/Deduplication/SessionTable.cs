@@ -14,9 +14,17 @@ namespace OrleansStore.Buckets.StateMachine.Deduplication;
 /// new.</para>
 /// <para>The rule has two costs. A client whose clock is more than F ahead of the leaders' clocks cannot open a session, and a session must first be used
 /// within I - F of its creation.</para>
+/// <para>A split gives a session only to the halves in whose slots it was used. The other half has decided none of its requests, so it may open the session
+/// like any bucket that has never seen it.</para>
 /// </remarks>
 internal sealed class SessionTable(BucketLimits limits)
 {
+    /// <summary>Every bucket may keep a few sessions, whatever the other buckets of its keyspace hold.</summary>
+    public const int FreeBytes = 8 * 1024;
+
+    // The time of a sweep is stored whenever it changes, so it advances in steps.
+    private const long SweepMilliseconds = 30_000;
+
     // Invariant: the sequence number of every result is in (AnsweredUpTo, AnsweredUpTo + MaxUnansweredPerSession].
     private readonly Dictionary<SessionId, Session> _sessions = [];
 
@@ -31,8 +39,13 @@ internal sealed class SessionTable(BucketLimits limits)
     /// <summary>An estimate of the memory of all sessions.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Slots reserved for pending results.</summary>
+    /// <summary>Places reserved for pending results.</summary>
     public int Reserved { get; set; }
+
+    /// <summary>When the leader must end idle sessions if no caller writes; null if there are only a few. It can differ between replicas.</summary>
+    public WallTime? SweepTime => Bytes > FreeBytes && _byLastUse.TryPeek(out _, out var oldest)
+        ? new WallTime((((oldest.LastUse + limits.SessionIdleTimeout).UnixMilliseconds / SweepMilliseconds) + 1) * SweepMilliseconds)
+        : null;
 
     /// <summary>Returns an immutable view. It copies a reference to each result, so its cost grows with the table.</summary>
     public SessionsView View()
@@ -41,7 +54,7 @@ internal sealed class SessionTable(BucketLimits limits)
         var (sessions, results) = (0, 0);
         foreach (var session in _sessions.Values.OrderBy(static session => session.Id))
         {
-            view.Sessions[sessions++] = SessionItem.Create(session.Id, session.LastUse, session.AnsweredUpTo).Bytes;
+            view.Sessions[sessions++] = SessionItem.Create(session.Id, session.LastUse, session.AnsweredUpTo, session.Slots).Bytes;
             foreach (var result in session.Results)
             {
                 view.Results[results++] = result.Bytes;
@@ -51,13 +64,13 @@ internal sealed class SessionTable(BucketLimits limits)
         return view;
     }
 
-    /// <summary>Returns an independent copy, which shares the bytes of the results.</summary>
-    public SessionTable Fork()
+    /// <summary>Returns an independent copy of the sessions and results that concern some slots. It shares the bytes of the results.</summary>
+    public SessionTable Fork(SlotSet slots)
     {
-        var fork = new SessionTable(limits) { ResultCount = ResultCount, Reserved = Reserved };
-        foreach (var session in _sessions.Values)
+        var fork = new SessionTable(limits) { Reserved = Reserved };
+        foreach (var session in _sessions.Values.Where(session => session.Slots.Overlaps(slots)))
         {
-            fork.Add(session.Copy());
+            fork.ResultCount += fork.Add(session.CopyFor(slots)).Results.Length;
         }
 
         return fork;
@@ -113,23 +126,27 @@ internal sealed class SessionTable(BucketLimits limits)
     }
 
     /// <summary>Stores the result of a request that <see cref="Recall"/> reported as new, and opens its session if it is unknown.</summary>
-    public void Remember(RequestIdentity identity, Fingerprint content, WriteResult answer, WallTime now)
+    public void Remember(RequestIdentity identity, Fingerprint content, WriteResult answer, WallTime now, SlotSet slots)
     {
-        var session = Open(identity, now);
-        AddResult(session, SessionResultItem.Create(session.Id, identity.Id.Sequence, content, answer));
+        var session = Open(identity, now, slots);
+        AddResult(session, SessionResultItem.Create(session.Id, identity.Id.Sequence, content, answer, slots));
     }
 
     /// <summary>
     /// Opens the session of a request that <see cref="Recall"/> reported as new, if the session is unknown. A later command that decides the request can then
     /// detect whether the session has ended.
     /// </summary>
-    public Session Open(RequestIdentity identity, WallTime now) =>
-        _sessions.TryGetValue(identity.Id.Session, out var session) ? session : Add(new Session(identity.Id.Session, now, identity.AnsweredUpTo));
+    public Session Open(RequestIdentity identity, WallTime now, SlotSet slots)
+    {
+        var session = _sessions.GetValueOrDefault(identity.Id.Session) ?? Add(new Session(identity.Id.Session, now, identity.AnsweredUpTo));
+        session.Slots |= slots;
+        return session;
+    }
 
     /// <summary>Returns the refusal of a request for which the table or the memory of the silo has no room; null if it has.</summary>
     /// <remarks>
     /// The shortage can last for minutes. After <see cref="WriteStatus.RequestExpired"/>, the routers and clients of every release use idempotency keys,
-    /// which move to disk. Only commands end idle sessions, so a request is admitted whenever its command would end one.
+    /// which move to disk. A request is admitted whenever its command would end an idle session.
     /// </remarks>
     /// <param name="identity">A request in a session.</param>
     /// <param name="now">The time that its command would have.</param>
@@ -151,6 +168,9 @@ internal sealed class SessionTable(BucketLimits limits)
 
     /// <summary>Whether the client may still ask for the result of a request.</summary>
     public bool Awaits(RequestId id) => _sessions.TryGetValue(id.Session, out var session) && id.Sequence > session.AnsweredUpTo;
+
+    /// <summary>Counts the sessions that have exceeded the idle timeout, up to a limit.</summary>
+    public int CountIdle(WallTime now, int limit) => _sessions.Values.Where(session => now - session.LastUse >= limits.SessionIdleTimeout).Take(limit).Count();
 
     /// <summary>Ends sessions that have exceeded the idle timeout, longest idle first, up to the limit for one command.</summary>
     public void EndIdle(WallTime now)
@@ -174,7 +194,7 @@ internal sealed class SessionTable(BucketLimits limits)
     }
 
     /// <summary>Adds a session from a snapshot.</summary>
-    public void Restore(SessionItem session) => Add(new Session(session.Id, session.LastUse, session.AnsweredUpTo));
+    public void Restore(SessionItem session) => Add(new Session(session.Id, session.LastUse, session.AnsweredUpTo) { Slots = session.Slots });
 
     /// <summary>Adds a result from a snapshot. Its session must have been added first.</summary>
     /// <returns>False if the session is unknown or the sequence number is outside its window.</returns>

@@ -50,7 +50,7 @@ internal sealed class PartVoter(
             return CreateVote(VoteStatus.None, new WriteResult(WriteStatus.RequestExpired, journal.Revision));
         }
 
-        var lookup = requests.Recall(part.Identity, part.Content);
+        var lookup = Recall(part);
         if (lookup.Admission is not (Admission.New or Admission.Throttled))
         {
             return Refuse(part.Id, isInTime, transactions.ReadAgain(part.Transaction, requests.Answer(lookup)));
@@ -85,7 +85,7 @@ internal sealed class PartVoter(
             return Reject(part, answer);
         }
 
-        requests.Open(part.Identity);
+        requests.Open(part.Identity, SlotsOf(part));
         parts.Prepare(part, journal.Time);
         ReserveAnswers();
         return CreateVote(VoteStatus.Yes, answer);
@@ -170,7 +170,7 @@ internal sealed class PartVoter(
         // An unknown lease is not final, because the router registers it and retries. The router presumes that rejection only for an ended lease.
         if (answer.Status != WriteStatus.LeaseEnded || part.Presumed.Rejection is not null)
         {
-            requests.Remember(part.Identity, part.Content, answer);
+            requests.Remember(part.Identity, part.Content, answer, SlotsOf(part));
         }
     }
 
@@ -215,9 +215,13 @@ internal sealed class PartVoter(
     }
 
     private WriteResult? FindAnswer(TransactionPart? part) =>
-        part is not null && requests.Recall(part.Identity, part.Content) is { Admission: not (Admission.New or Admission.Throttled) } known
+        part is not null && Recall(part) is { Admission: not (Admission.New or Admission.Throttled) } known
             ? transactions.ReadAgain(part.Transaction, requests.Answer(known))
             : null;
+
+    private DeduplicationLookup Recall(TransactionPart part) => requests.Recall(part.Identity, part.Content, SlotsOf(part));
+
+    private SlotSet SlotsOf(TransactionPart part) => requests.SlotsOf(part.Identity, part.Transaction);
 
     private Vote CreateVote(VoteStatus status, WriteResult result) => new(status, result, journal.Time);
 }

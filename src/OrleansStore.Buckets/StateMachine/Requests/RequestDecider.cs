@@ -59,7 +59,7 @@ internal sealed class RequestDecider(
         // and retries.
         if (command.Identity.Id.Form != RequestIdForm.None && answer.Status != WriteStatus.LeaseEnded)
         {
-            requests.Remember(command.Identity, command.Content, answer);
+            requests.Remember(command.Identity, command.Content, answer, requests.SlotsOf(command.Identity, command.Transaction));
         }
 
         return new ApplyResult(answer, null, IsRepeat: false, default);
@@ -74,7 +74,7 @@ internal sealed class RequestDecider(
     {
         var identity = new RequestIdentity(command.RequestId);
         requests.Touch(identity);
-        var lookup = requests.Recall(identity, content: null);
+        var lookup = requests.Recall(identity, content: null, requests.SlotsOf(command));
         if (lookup.Admission == Admission.Throttled)
         {
             return new OutcomeResult(OutcomeStatus.Throttled);
@@ -90,7 +90,7 @@ internal sealed class RequestDecider(
             return new OutcomeResult(OutcomeStatus.Expired);
         }
 
-        requests.Remember(identity, default, new WriteResult(WriteStatus.NeverApplied, journal.Revision));
+        requests.Remember(identity, default, new WriteResult(WriteStatus.NeverApplied, journal.Revision), requests.SlotsOf(command));
         return new OutcomeResult(OutcomeStatus.NeverApplied);
     }
 

@@ -256,7 +256,7 @@ internal sealed class BucketHost : IThreadPoolWorkItem, IRequestHost
         switch (input)
         {
             case HostInput.Request request:
-                Mailbox.CountProcessedRequest();
+                Mailbox.CountProcessedRequest(request.Content, Replica);
                 Submit(request);
                 return;
             case HostInput.Failed failed:

@@ -51,7 +51,8 @@ internal sealed class LoadMeter(
                     last = hasArrived ? new(total, [], Rate: 0, clock.Now + RecentTime) : new(total, new(new float[_samplesSinceStart]), Rate: 0, default);
                 }
 
-                samples[host.Bucket] = last.Add(total, elapsed) with { Turns = last.Turns.Add(clock.Now, host.Mailbox.TurnTime, status.Splits) };
+                var turns = last.Turns.Add(clock.Now, host.Mailbox.TurnTime, status.Splits, host.Mailbox.Halves);
+                samples[host.Bucket] = last.Add(total, elapsed) with { Turns = turns };
             }
         }
 

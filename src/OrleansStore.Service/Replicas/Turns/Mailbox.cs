@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Replicas.Turns;
 
@@ -8,6 +9,9 @@ namespace OrleansStore.Service.Replicas.Turns;
 /// <param name="scheduler">Runs the turns.</param>
 internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
 {
+    // A prime number, so that callers who take turns are all sampled.
+    private const int SamplePeriod = 13;
+
     private readonly Lock _gate = new();
     private Queue<HostInput>? _inputs;
     private volatile int _count;
@@ -28,6 +32,9 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
 
     /// <summary>The number of requests since the start. Only the holder of the turn changes it.</summary>
     public long ProcessedRequests { get; private set; }
+
+    /// <summary>A sample of those requests, while the bucket has several slots. Another thread may read its two counts at different moments.</summary>
+    public HalfLoad Halves { get; private set; }
 
     /// <summary>The time that the scheduled turns have taken since the start.</summary>
     public TimeSpan TurnTime => new(Interlocked.Read(ref _turnTicks));
@@ -63,10 +70,13 @@ internal sealed class Mailbox(IThreadPoolWorkItem turn, TurnScheduler scheduler)
 
     public void CountTurn(TimeSpan time) => Interlocked.Add(ref _turnTicks, time.Ticks);
 
-    public void CountProcessedRequest()
+    public void CountProcessedRequest(BucketRequest request, BucketReplica? replica)
     {
         Interlocked.Decrement(ref _queuedRequests);
-        ProcessedRequests++;
+        if (++ProcessedRequests % SamplePeriod == 0 && replica?.State is { } state && state.Policy.ShareAfter(state.Range.Splits).Slots is > 1 and var slots)
+        {
+            Halves = Halves.Add(request, slots);
+        }
     }
 
     /// <summary>Schedules a turn unless one is running or scheduled.</summary>

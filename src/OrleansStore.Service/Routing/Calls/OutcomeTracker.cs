@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Routing.Calls;
@@ -5,7 +6,10 @@ namespace OrleansStore.Service.Routing.Calls;
 /// <summary>Tracks the attempts of an outcome query. Retries are safe: the first attempt fixes the outcome, and later ones return it.</summary>
 internal sealed class OutcomeTracker(RequestId id, WallTime? firstSent, RouterOptions options) : RequestTracker<OutcomeResult>(options)
 {
-    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new OutcomeRequest(id, firstSent, deadline);
+    /// <inheritdoc cref="OutcomeRequest.Slots"/>
+    public SlotSet? Slots { get; init; }
+
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new OutcomeRequest(id, firstSent, deadline) { Slots = Slots };
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Outcome is not { } outcome ? AttemptVerdict.Lost : outcome.Status switch
     {

@@ -93,6 +93,11 @@ internal sealed class RouterEnvironment : IDisposable
     /// <remarks>It has 48 bits of time and then 80 random bits, so a bucket inserts recent keys next to each other, in memory that is still cached.</remarks>
     public RequestId CreateRequestKey() => RequestId.ForKey($"{CreateTimestamp():x16}{Random.NextUInt64():x16}");
 
+    /// <summary>Lets an idempotency key hold only in the slots of its request, if the keyspace grows and all replicas understand that.</summary>
+    /// <remarks>A bucket finds the result of an attempt in either form. Only requests that are routed by their keys may use this.</remarks>
+    public RequestIdentity LimitToSlots(RequestIdentity identity, bool grows) =>
+        grows && identity.Id.Form == RequestIdForm.Opaque && Client.FeatureFloor >= FeatureLevels.RequestSlots ? identity with { IsPerSlot = true } : identity;
+
     /// <summary>Returns 48 bits of wall-clock time, followed by 16 random bits that break ties.</summary>
     private ulong CreateTimestamp() => ((ulong)Wall.UnixMilliseconds << 16) | (ushort)Random.NextUInt64();
 

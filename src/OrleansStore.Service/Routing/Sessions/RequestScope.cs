@@ -37,7 +37,7 @@ internal readonly record struct RequestScope(ulong UserId)
     public static RequestScope OfSlot(StoreKey key) =>
         new((ulong)long.MaxValue - KeyHash.Of(key.Namespace, key.Bytes.Span).BucketOf(new BucketCount(SplitPlan.Slots)).Number);
 
-    public RequestIdentity Apply(RequestIdentity identity) => new(Apply(identity.Id), identity.AnsweredUpTo);
+    public RequestIdentity Apply(RequestIdentity identity) => new(Apply(identity.Id), identity.AnsweredUpTo) { IsPerSlot = identity.IsPerSlot };
 
     public RequestId Apply(RequestId id) =>
         id.Key is { } key ? (UserId != 0 || LooksHashed(key) ? RequestId.ForKey(Hash(key)) : id)

@@ -6,8 +6,9 @@ namespace OrleansStore.Service.Routing.Transactions;
 
 /// <summary>Finds the result of a request that was decided before a split divided its keys. It changes nothing. Safe for concurrent use.</summary>
 /// <remarks>
-/// Both halves remember the result, but under the fingerprint of the undivided share. So each bucket is offered the shares that its ancestors would have had,
-/// as parts of an attempt whose voting period is long over. Such a part is never prepared, but it gets the remembered result if its fingerprint matches.
+/// The halves with its keys remember the result, but under the fingerprint of the undivided share. So each bucket is offered the shares that its ancestors
+/// would have had, as parts of an attempt whose voting period is long over. Such a part is never prepared, but it gets the remembered result if its
+/// fingerprint matches.
 /// </remarks>
 internal sealed class FormerResults(ParticipantCaller participants)
 {
@@ -15,7 +16,7 @@ internal sealed class FormerResults(ParticipantCaller participants)
     private static readonly WriteResult Unknown = new(WriteStatus.OutcomeUnknown, Revision.None);
 
     /// <returns>The result, a mismatch, or an unknown outcome; null if no bucket remembers the id.</returns>
-    public async Task<WriteResult?> FindAsync(SplitTransaction split, RequestId id, RequestContext context, RequestClock clock)
+    public async Task<WriteResult?> FindAsync(SplitTransaction split, RequestIdentity id, RequestContext context, RequestClock clock)
     {
         try
         {
@@ -27,11 +28,12 @@ internal sealed class FormerResults(ParticipantCaller participants)
         }
     }
 
-    private async Task<Remembered?> AskAsync(SplitTransaction split, TransactionShare share, RequestId id, RequestContext context, RequestClock clock)
+    private async Task<Remembered?> AskAsync(SplitTransaction split, TransactionShare share, RequestIdentity id, RequestContext context, RequestClock clock)
     {
+        var identity = new RequestIdentity(id.Id) { IsPerSlot = id.IsPerSlot };
         foreach (var (former, content) in split.ListFormerShares(share))
         {
-            var part = new TransactionPart(Expired, [new(share.Bucket, Expired.Made)], TimeSpan.Zero, new(id), former.Transaction) { GivenContent = content };
+            var part = new TransactionPart(Expired, [new(share.Bucket, Expired.Made)], TimeSpan.Zero, identity, former.Transaction) { GivenContent = content };
             var vote = await participants.AskAsync(share, participants.Track(new PrepareCommand(WallTime.Zero, part), waits: true), context, clock);
             if (vote.Result.Status != WriteStatus.IdempotencyMismatch)
             {

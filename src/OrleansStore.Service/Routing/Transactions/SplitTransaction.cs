@@ -17,6 +17,9 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
     public int? OnlyWriter { get; } =
         Enumerable.Range(0, Shares.Length).Where(share => !Shares[share].Transaction.IsReadOnly).ToArray() is [var only] ? only : null;
 
+    /// <summary>Whether one of its keyspaces grows.</summary>
+    public bool Grows => Shares.Any(static share => share.Map.Grows);
+
     /// <summary>Splits a transaction.</summary>
     /// <exception cref="StoreException">The transaction uses a single-bucket feature.</exception>
     public static SplitTransaction Create(KeyspaceRoutes routes, Transaction transaction) => Create(_ => routes.Map, transaction);

@@ -27,7 +27,7 @@ internal sealed class TransactionCoordinator(
         while (true)
         {
             // Use an idempotency key, because a session belongs to a single bucket.
-            var identity = callersId.Id == RequestId.None ? new RequestIdentity(environment.CreateRequestKey()) : callersId;
+            var identity = callersId.Id == RequestId.None ? environment.LimitToSlots(new(environment.CreateRequestKey()), split.Grows) : callersId;
             var result = await RunAsync(split, RequestScope.Of(context.Principal).Apply(identity), context, clock, cancellationToken);
             if (callersId.Id != RequestId.None || !split.Whole.IsReadOnly || !result.Steps.Any(static step => step.IsCompacted))
             {
@@ -50,7 +50,7 @@ internal sealed class TransactionCoordinator(
             var result = await new TransactionRun(split, identity, port) { OmitsRevision = context.OmitsRevision }.RunAsync(cancellationToken);
             if (result.Status == WriteStatus.IdempotencyMismatch && split.Shares.Any(static share => share.Map.RangeOf(share.Bucket).Splits > 0))
             {
-                return await formerResults.FindAsync(split, identity.Id, context, clock) ?? unknown ?? result;
+                return await formerResults.FindAsync(split, identity, context, clock) ?? unknown ?? result;
             }
 
             if (!port.HasSplit || result.Status is not (WriteStatus.Unavailable or WriteStatus.Throttled or WriteStatus.OutcomeUnknown))

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Placement;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
@@ -81,8 +82,14 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
 
         return new(routes.BucketOf(key), requestId, outcome);
 
-        ValueTask<OutcomeResult> SettleAsync(RequestId id) =>
-            routes.CallOwnerAsync(key, new OutcomeTracker(RequestScope.Of(context.Principal).Apply(id), firstSent, environment.Options), context, clock);
+        ValueTask<OutcomeResult> SettleAsync(RequestId id)
+        {
+            var tracker = new OutcomeTracker(RequestScope.Of(context.Principal).Apply(id), firstSent, environment.Options)
+            {
+                Slots = environment.LimitToSlots(new(id), routes.Map.Grows).IsPerSlot ? SlotSet.Of(SlotSet.NumberOf(key)) : null,
+            };
+            return routes.CallOwnerAsync(key, tracker, context, clock);
+        }
     }
 
     [AsyncMethodBuilder(typeof(PooledAsync<>))]
@@ -90,7 +97,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
     {
         var identity = RequestScope.Of(write.Context.Principal).Apply(callersId);
         var tracker = new WriteTracker(write.Transaction, identity, environment.Options);
-        return (callersId.Id, await SendAsync(write, tracker, identity.Id));
+        return (callersId.Id, await SendAsync(write, tracker, identity));
     }
 
     [AsyncMethodBuilder(typeof(PooledAsync<>))]
@@ -117,7 +124,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
             var isIdSpent = false;
             try
             {
-                result = await SendAsync(write, tracker, ticket.Id);
+                result = await SendAsync(write, tracker, new RequestIdentity(ticket.Id));
                 isIdSpent = tracker.IsIdSpent;
             }
             finally
@@ -139,12 +146,12 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         }
 
         // No session is available, or the local clock or that of a former leader is off by minutes. An idempotency key contains no timestamp.
-        return await WriteWithIdAsync(write, new RequestIdentity(environment.CreateRequestKey()));
+        return await WriteWithIdAsync(write, environment.LimitToSlots(new(environment.CreateRequestKey()), routes.Map.Grows));
     }
 
-    /// <summary>Sends a write until its result is final. It follows its keys through splits under the same id, whose result both halves inherit.</summary>
+    /// <summary>Sends a write until its result is final. It follows its keys through splits under the same id, whose result follows them too.</summary>
     [AsyncMethodBuilder(typeof(PooledAsync<>))]
-    private async ValueTask<WriteResult> SendAsync(PendingWrite write, WriteTracker tracker, RequestId id)
+    private async ValueTask<WriteResult> SendAsync(PendingWrite write, WriteTracker tracker, RequestIdentity id)
     {
         try
         {
@@ -178,7 +185,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
     }
 
     /// <summary>Returns null if no attempt was decided before the split. None can be afterwards, because all carry the older number of splits.</summary>
-    private async Task<WriteResult?> FindLostResultAsync(PendingWrite write, RequestId id) =>
+    private async Task<WriteResult?> FindLostResultAsync(PendingWrite write, RequestIdentity id) =>
         write.Transaction.Ordered is null && write.Transaction.AllOperations.All(static step => step.IsRead || step.Key.Namespace != NamespaceId.System)
             ? await formerResults.FindAsync(SplitTransaction.Create(routes, write.Transaction), id, write.Context, write.Clock)
             : new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
@@ -187,9 +194,10 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
     /// <param name="write">The write.</param>
     /// <param name="id">Its id.</param>
     /// <param name="rejection">The leader's rejection.</param>
-    private async ValueTask<WriteResult> ConfirmRejectionAsync(PendingWrite write, RequestId id, WriteResult rejection)
+    private async ValueTask<WriteResult> ConfirmRejectionAsync(PendingWrite write, RequestIdentity id, WriteResult rejection)
     {
-        var outcome = await environment.Caller.CallAsync(write.Plan, new OutcomeTracker(id, firstSent: null, environment.Options), write.Context, write.Clock);
+        var tracker = new OutcomeTracker(id.Id, firstSent: null, environment.Options) { Slots = id.IsPerSlot ? SlotSet.Of(write.Transaction) : null };
+        var outcome = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
         return outcome.Status switch
         {
             OutcomeStatus.Applied or OutcomeStatus.Rejected when outcome.Result is { } result => result,
