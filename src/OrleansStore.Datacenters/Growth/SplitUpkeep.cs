@@ -25,10 +25,11 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
 
     private async Task<TimeSpan> StepAsync(CancellationToken stopping)
     {
-        await CloseCompleteAsync(local.Placement, stopping);
+        var whole = local.Placement;
+        await CloseCompleteAsync(whole, stopping);
         await OrderDueAsync(local.Placement, stopping);
         await ReportProgressAsync(local.Placement);
-        var plans = local.Placement.Topology.KeyspaceSet.Splits;
+        var plans = whole.Topology.KeyspaceSet.Splits;
         return plans.IsEmpty ? Worker.UntilWoken : plans.Values.Any(static plan => plan.IsOpen) ? OpenInterval : SizeInterval;
     }
 

@@ -60,7 +60,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
         var (map, now) = (services.Topology.Placement, services.Clock.Now);
         if (_open.Map != map)
         {
-            _open = (map, [.. map.AllBuckets.Where(map.IsSplitting).OrderByDescending(bucket => FillOf(map, bucket))]);
+            _open = (map, ListParents(map));
             _retryAt.Clear();
             _obstacles.Clear();
             HoldSpace();
@@ -92,7 +92,13 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
         }
     }
 
-    // The buckets that are furthest beyond their size are split first.
+    // The keyspaces that are furthest beyond their size come first.
+    private List<BucketId> ListParents(PlacementMap map) =>
+    [
+        .. map.AllBuckets.Where(map.IsSplitting).GroupBy(static bucket => bucket.Keyspace)
+            .OrderByDescending(keyspace => keyspace.Max(bucket => FillOf(map, bucket))).SelectMany(static keyspace => keyspace),
+    ];
+
     private double FillOf(PlacementMap map, BucketId bucket) => (double)(services.Hosts.StatusOf(bucket)?.RecordBytes ?? 0)
         / (map.Topology.SplitPlanOf(bucket.Keyspace).SplitBytes is > 0 and var bytes ? bytes : SplitPlan.DefaultSplitBytes);
 
