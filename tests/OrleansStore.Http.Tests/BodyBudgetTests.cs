@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Budgets;
 
 namespace OrleansStore.Http.Tests;
@@ -8,7 +7,7 @@ namespace OrleansStore.Http.Tests;
 [Trait("Category", "Unit")]
 public sealed class BodyBudgetTests
 {
-    private readonly FakeTimeProvider _time = new();
+    private readonly DrainingFakeTime _time = new();
 
     [Fact]
     public void SlowBodies_AreLeftAlone_WhereTheyDoNotMakeEnoughRoom()

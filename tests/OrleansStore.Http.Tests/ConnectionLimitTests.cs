@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Listening;
 using OrleansStore.Http.Tests.Support;
 
@@ -11,7 +10,7 @@ public sealed class ConnectionLimitTests
 {
     private const string Status = "GET /v1/status HTTP/1.1";
 
-    private readonly FakeTimeProvider _time = new();
+    private readonly DrainingFakeTime _time = new();
 
     [Fact]
     public async Task NewConnections_AreClosedAtOnce_WhereAllAreInUse_AndTheLogSaysSoOnce()

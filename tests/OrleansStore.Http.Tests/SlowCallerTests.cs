@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Tests.Support;
@@ -45,7 +44,7 @@ public sealed class SlowCallerTests
     [Fact]
     public async Task SlowestBody_MakesRoomForOthers()
     {
-        var time = new FakeTimeProvider();
+        var time = new DrainingFakeTime();
         var shared = new SharedLimits(LittleRoom, time);
         await using var host = await TestHost.StartAsync(options: LittleRoom with { Shared = shared }, time: time);
         using var slow = await host.ConnectAsync();
@@ -161,7 +160,7 @@ public sealed class SlowCallerTests
     [InlineData(false, 0)]
     public void StalledReader_IsCutOffEarly_OnlyWhenMemoryIsScarce(bool yields, int expected)
     {
-        var (time, http, isScarce) = (new FakeTimeProvider(), new DefaultHttpContext(), false);
+        var (time, http, isScarce) = (new DrainingFakeTime(), new DefaultHttpContext(), false);
         var budget = new AnswerBudget(Mebibyte, time) { IsMemoryScarce = () => isScarce };
         http.Response.Body = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1)).Writer.AsStream();
         Assert.False(new PacedOutput(http, budget) { YieldsMemory = yields }.WriteAsync(new byte[8]).AsTask().IsCompleted);
@@ -189,7 +188,7 @@ public sealed class SlowCallerTests
     [Fact]
     public async Task SteadyReader_GetsAllBytes_LongAfterTheStallTimeout()
     {
-        var (time, http) = (new FakeTimeProvider(), new DefaultHttpContext());
+        var (time, http) = (new DrainingFakeTime(), new DefaultHttpContext());
         var line = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
         var budget = new AnswerBudget(Mebibyte, time) { StallTimeout = new HttpFacadeOptions().StalledAnswerTimeout };
         http.Response.Body = line.Writer.AsStream();

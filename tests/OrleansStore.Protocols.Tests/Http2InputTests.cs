@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Etcd;
 using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
@@ -23,7 +22,7 @@ public sealed class Http2InputTests
 
     private readonly byte[] _body = RandomNumberGenerator.GetBytes(500_000);
     private readonly Http2Budget _budget = new(BudgetBytes, MaxStreams);
-    private readonly FakeTimeProvider _time = new();
+    private readonly DrainingFakeTime _time = new();
     private readonly TaskCompletionSource _mayRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Func<HttpClient>? _connect;
 

@@ -1,7 +1,6 @@
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests.Files;
@@ -139,7 +138,7 @@ public sealed class FileTransferTests(FileStore store) : IClassFixture<FileStore
     public async Task Deadline_CountsFromTheLastProgress()
     {
         // A write to this pipe ends when the server has read it.
-        var (time, body) = (new FakeTimeProvider(), new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1)));
+        var (time, body) = (new DrainingFakeTime(), new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1)));
         await using var host = await TestHost.StartAsync(store.Store, time: time, use: app => app.Use((http, next) =>
         {
             http.Request.Body = body.Reader.AsStream();

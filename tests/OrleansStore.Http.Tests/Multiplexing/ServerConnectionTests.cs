@@ -1,5 +1,4 @@
 using System.Text;
-using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Contract.Multiplexing;
 using OrleansStore.Http.Multiplexing;
 using OrleansStore.Http.Tests.Support;
@@ -105,7 +104,7 @@ public sealed class ServerConnectionTests
     [Fact]
     public async Task IdleConnection_IsClosed_AndALateRequestIsNotExecuted()
     {
-        var time = new FakeTimeProvider();
+        var time = new DrainingFakeTime();
         await using var server = await MultiplexHost.StartAsync(time: time);
         using var peer = new Peer(await server.UpgradeAsync());
         peer.Send(1, "GET", "/v1/kv/a");
@@ -124,7 +123,7 @@ public sealed class ServerConnectionTests
     public async Task ShortResponse_OvertakesLongOnes_AndAClientThatStopsReading_IsDisconnected()
     {
         const uint longReads = 100;
-        var time = new FakeTimeProvider();
+        var time = new DrainingFakeTime();
         await using var server = await MultiplexHost.StartAsync(new MemoryStore { Datacenter = "overtaken" }, time: time);
         await server.Host.PutAsync("large", new string('x', 1024 * 1024));
         using var peer = new Peer(await server.UpgradeAsync());
@@ -145,7 +144,7 @@ public sealed class ServerConnectionTests
         await server.Host.AwaitMetricAsync("""orleansstore_http_answer_bytes{datacenter="overtaken"} 0""");
     }
 
-    private static Task<TimeSpan> AdvanceUntilAsync(FakeTimeProvider time, Func<bool> check) => Until.TrueAsync("the server has acted", () =>
+    private static Task<TimeSpan> AdvanceUntilAsync(DrainingFakeTime time, Func<bool> check) => Until.TrueAsync("the server has acted", () =>
     {
         time.Advance(ServerConnection.IdleInterval);
         return check();
