@@ -66,11 +66,6 @@ public sealed partial class Topology
         return With(KeyspaceSet with { Last = added.Id, All = Keyspaces.Add(added) }, movesBuckets: !layout.IsRing, table);
     }
 
-    /// <summary>Makes the topology of the next epoch with another primary datacenter for a keyspace.</summary>
-    /// <exception cref="ArgumentException">There is no such keyspace, or the datacenter holds no buckets.</exception>
-    [Obsolete("Use ChangeKeyspace.", DiagnosticId = "OSTORE900")]
-    public Topology MoveKeyspace(string name, DatacenterId primary) => ChangeKeyspace(name, primary, layout: null, rules: null);
-
     /// <summary>Makes the topology of the next epoch with another policy for a keyspace.</summary>
     /// <param name="name">The keyspace.</param>
     /// <param name="primary">Its primary datacenter; <see cref="DatacenterId.None"/> spreads its leaders.</param>

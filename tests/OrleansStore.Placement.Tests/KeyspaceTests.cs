@@ -81,7 +81,7 @@ public sealed class KeyspaceTests
         var before = Topologies.Create(64, 3, 1, 1, 1, 1, 1).WithAdded(2);
         var created = before.Add("orders", Sixteen, new DatacenterId(4));
         var first = PlacementMap.Create(created);
-        var later = created.MoveKeyspace("orders", new DatacenterId(5)).Without(new DatacenterId(4)).WithAdded(1);
+        var later = created.ChangeKeyspace("orders", new DatacenterId(5), null, null).Without(new DatacenterId(4)).WithAdded(1);
 
         foreach (var topology in (Topology[])[created, later, later.ForgetPastGoals(), Topology.Decode(later.Encode())])
         {
@@ -98,7 +98,7 @@ public sealed class KeyspaceTests
     public void Primary_LeadsAllBuckets_AndTheRingDoesWhileItIsDrained()
     {
         var led = Topologies.Create(64, 3, 1, 1, 1, 1, 1).Add("orders", Sixteen, new DatacenterId(4));
-        var moved = led.MoveKeyspace("orders", new DatacenterId(5));
+        var moved = led.ChangeKeyspace("orders", new DatacenterId(5), null, null);
         var drained = moved.With(moved.Find(new DatacenterId(5))! with { IsDraining = true });
 
         Assert.Equal([new DatacenterId(4)], PrimariesOf(led));
@@ -106,7 +106,7 @@ public sealed class KeyspaceTests
         Assert.True(moved.HasChanged, "buckets may be elsewhere than the map says: some must move");
         Assert.Equal(4, PrimariesOf(drained).Length);
         Assert.Equal(DatacenterId.None, drained.Without(new DatacenterId(5)).Keyspaces[0].Primary);
-        Assert.False(Topologies.Create(64, 3, 1, 1, 1).Add("a", One).MoveKeyspace("a", new DatacenterId(2)).HasChanged, "all hold everything: nothing moves");
+        Assert.False(Topologies.Create(64, 3, 1, 1, 1).Add("a", One).ChangeKeyspace("a", new DatacenterId(2), null, null).HasChanged, "all hold everything: nothing moves");
 
         static DatacenterId[] PrimariesOf(Topology topology)
         {

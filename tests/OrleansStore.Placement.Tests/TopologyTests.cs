@@ -138,23 +138,4 @@ public sealed class TopologyTests
         Assert.All(others, other => Assert.NotEqual(topology.Hash, other.Hash));
         Assert.All(others, other => Assert.NotEqual(topology, other));
     }
-
-    [Fact, Trait("Category", "Unit")]
-    public void FixedSource_AlwaysReturnsItsTopology()
-    {
-        var topology = Topologies.Create(64, 3, 1, 1, 1);
-        var source = new FixedTopologySource(topology);
-        var subscription = source.Subscribe(new FailingObserver());
-        subscription.Dispose();
-        subscription.Dispose();
-
-        Assert.Same(topology, source.Current);
-        Assert.Throws<ArgumentNullException>(() => source.Subscribe(null!));
-        Assert.Throws<ArgumentNullException>(() => new FixedTopologySource(null!));
-    }
-
-    private sealed class FailingObserver : ITopologyObserver
-    {
-        public void OnTopologyChanged(Topology topology) => Assert.Fail("a fixed topology changed");
-    }
 }

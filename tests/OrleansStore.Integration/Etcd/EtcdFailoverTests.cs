@@ -3,9 +3,9 @@ using System.Text;
 using Etcdserverpb;
 using Grpc.Core;
 using Grpc.Net.Client;
+using OrleansStore.TestKit.Invariants;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Histories;
-using OrleansStore.Verification.Invariants;
 using OrleansStore.Verification.Linearizability;
 using Xunit.Abstractions;
 

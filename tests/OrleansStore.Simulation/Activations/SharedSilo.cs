@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
 using OrleansStore.Service;
@@ -139,7 +140,7 @@ internal sealed class SharedSilo(SharedCluster cluster, int number, MemoryDataba
             new SiloOptions { HibernateAfter = TimeSpan.FromMinutes(10) });
         silo.Start(new OpenedStorage(this, await DatabaseReplicaStorage.OpenAsync(home, silo), isClaimIgnored));
         _silo = silo;
-        Store = new StoreRouter(silo, new FixedTopologySource(cluster.Placement.Topology), new AllowAllAuthorizer(), silo, time, random, new RouterOptions());
+        Store = new StoreRouter(silo, new FollowedTopology(cluster.Placement.Topology, time), new AllowAllAuthorizer(), silo, time, random, new RouterOptions());
     }
 
     private void Watch(VirtualProcess process) => cluster.World.After(TimeSpan.FromMilliseconds(20), () =>

@@ -1,8 +1,8 @@
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.TestKit.Invariants;
 using OrleansStore.Verification;
-using OrleansStore.Verification.Invariants;
 
 namespace OrleansStore.Simulation.Cluster;
 

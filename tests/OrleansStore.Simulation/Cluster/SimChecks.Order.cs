@@ -1,7 +1,7 @@
 using OrleansStore.Service.Engine;
+using OrleansStore.TestKit.Invariants;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Histories;
-using OrleansStore.Verification.Invariants;
 using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Simulation.Cluster;

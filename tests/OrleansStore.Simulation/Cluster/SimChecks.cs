@@ -5,9 +5,9 @@ using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
+using OrleansStore.TestKit.Invariants;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Histories;
-using OrleansStore.Verification.Invariants;
 using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Simulation.Cluster;

@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Consensus;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Space;
-using OrleansStore.Verification.Invariants;
+using OrleansStore.TestKit.Invariants;
 
 namespace OrleansStore.Simulation.Cluster;
 

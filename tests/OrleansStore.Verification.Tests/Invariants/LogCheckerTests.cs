@@ -1,4 +1,4 @@
-using OrleansStore.Verification.Invariants;
+using OrleansStore.TestKit.Invariants;
 using static OrleansStore.Verification.Tests.Invariants.LogEvents;
 
 namespace OrleansStore.Verification.Tests.Invariants;

@@ -1,4 +1,4 @@
-using OrleansStore.Verification.Invariants;
+using OrleansStore.TestKit.Invariants;
 
 namespace OrleansStore.Verification.Tests.Invariants;
 

@@ -1,5 +1,5 @@
+using OrleansStore.TestKit.Invariants;
 using OrleansStore.Verification.Histories;
-using OrleansStore.Verification.Invariants;
 using static OrleansStore.Verification.Tests.Invariants.LogEvents;
 using static OrleansStore.Verification.Tests.Make;
 

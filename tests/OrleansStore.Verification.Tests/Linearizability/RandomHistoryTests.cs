@@ -1,5 +1,5 @@
+using OrleansStore.TestKit.Invariants;
 using OrleansStore.Verification.Histories;
-using OrleansStore.Verification.Invariants;
 using OrleansStore.Verification.Linearizability;
 using OrleansStore.Verification.Tests.Model;
 
