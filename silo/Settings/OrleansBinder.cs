@@ -120,7 +120,6 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 Postgres = facts.Postgres,
                 Buckets = facts.Buckets,
                 BucketCount = facts.BucketCount,
-                AutomaticBuckets = facts.AutomaticBuckets,
                 Primary = facts.Primary,
                 Join = _values.Text(SettingDefinitions.Join),
                 Security = facts.Security,

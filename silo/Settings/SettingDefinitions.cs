@@ -71,8 +71,8 @@ internal static class SettingDefinitions
         "TEXT",
         "With --datacenter: join an existing store, with the text that `ostore datacenter add` printed. Ignored once the data folder holds the store.");
     public static readonly SettingDefinition Buckets = new(
-        "Buckets", "N|auto", "The number of buckets of a new store: a power of two up to 65536. With auto, the keyspace default starts with one and "
-        + "doubles as it grows. Keep it unchanged after a split. Default: 64.");
+        "Buckets", "N|auto", "The buckets of the keyspace default in a new store. With auto, it starts with one and doubles as it grows, and a server "
+        + "accepts any existing store. A fixed count is a power of two up to 65536, and stays unchanged after a split. Default: auto.");
     public static readonly SettingDefinition Primary = new(
         "Primary", "NAME", "The primary datacenter of all buckets of a new store. Cannot be changed later. Default: leaders are spread over all datacenters, "
             + "and follow a sustained load. With ring, they stay spread.");

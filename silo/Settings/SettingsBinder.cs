@@ -47,10 +47,9 @@ internal sealed class SettingsBinder
         _values = new ValueReader(raw);
         _isInsecureHttp = _values.Switch(SettingDefinitions.InsecureHttp);
         _silos = _values.Count(SettingDefinitions.Silos, MaxSilos) ?? 1;
-        var hasAutomaticBuckets = _values.Text(SettingDefinitions.Buckets) == "auto";
         _facts = new StoreFacts(
             _values.Text(SettingDefinitions.Data) ?? DefaultData,
-            hasAutomaticBuckets ? null : _values.Number(SettingDefinitions.Buckets),
+            _values.Text(SettingDefinitions.Buckets) == "auto" ? null : _values.Number(SettingDefinitions.Buckets),
             _values.Text(SettingDefinitions.Primary),
             new PeerSecurityOptions
             {
@@ -76,7 +75,6 @@ internal sealed class SettingsBinder
             })
         {
             Access = AccessBinder.Bind(raw) with { Http = AccessBinder.ExposureOfFronts(raw, IsEncrypted) },
-            AutomaticBuckets = hasAutomaticBuckets,
             Blocks = BlocksBinder.Bind(raw),
             Backup = BackupBinder.Bind(raw),
             Encryption = new EncryptionOptions
@@ -232,7 +230,6 @@ internal sealed class SettingsBinder
             Listen = listen,
             DataDirectory = _facts.DataDirectory,
             BucketCount = _facts.BucketCount,
-            AutomaticBuckets = _facts.AutomaticBuckets,
             Primary = _facts.Primary,
             Join = _values.Text(SettingDefinitions.Join),
             Security = _facts.Security,

@@ -10,7 +10,7 @@ namespace OrleansStore.Silo.Settings;
 
 /// <summary>The settings that all datacenters of the process share, on either engine.</summary>
 /// <param name="DataDirectory">The folder that holds a folder per datacenter.</param>
-/// <param name="BucketCount">How many buckets a new store gets; null for the default.</param>
+/// <param name="BucketCount">How many buckets a new store gets; null if its default keyspace grows.</param>
 /// <param name="Primary">The primary datacenter of all buckets of a new store; null for the ring.</param>
 /// <param name="Security">Certificates.</param>
 /// <param name="Postgres">The connection string of the database; null for files.</param>
@@ -19,9 +19,6 @@ namespace OrleansStore.Silo.Settings;
 internal sealed record StoreFacts(
     string DataDirectory, int? BucketCount, string? Primary, PeerSecurityOptions Security, string? Postgres, StorageOptions Storage, SiloOptions Buckets)
 {
-    /// <summary>Whether the default keyspace of a new store grows.</summary>
-    public bool AutomaticBuckets { get; init; }
-
     /// <summary>The settings of access control.</summary>
     public AccessControlOptions Access { get; init; } = new();
 

@@ -33,15 +33,10 @@ public sealed class DatacenterOptions
     public string? Postgres { get; init; }
 
     /// <summary>
-    /// The bucket count of a new store. Null means 64, or the count of an existing store. An existing store with a different count is refused.
+    /// The fixed bucket count of the default keyspace of a new store. With null, that keyspace grows: it behaves like one of 64 buckets, starts with one, and
+    /// doubles by itself. Null also accepts any existing store, whereas a count must be that of the store.
     /// </summary>
     public int? BucketCount { get; init; }
-
-    /// <summary>
-    /// Whether the default keyspace of a new store grows: it behaves like one of 64 buckets, starts with one, and doubles by itself. It excludes
-    /// <see cref="BucketCount"/>. An existing store that was created without it is refused.
-    /// </summary>
-    public bool AutomaticBuckets { get; init; }
 
     /// <summary>
     /// The primary datacenter for all buckets of a new store. Null lets the ring decide, or keeps the setting of an existing store. An existing store with a
@@ -105,7 +100,6 @@ public sealed class DatacenterOptions
         errors.Require(
             BucketCount is not { } count || Placement.BucketCount.TryCreate(count, out _),
             $"The bucket count {BucketCount} must be a power of two in [{Placement.BucketCount.Min}, {Placement.BucketCount.Max}].");
-        errors.Require(!AutomaticBuckets || BucketCount is null, $"The buckets cannot be automatic and have the count {BucketCount}.");
         errors.Require(Join is null || TopologyText.Read(Join) is not null,
             $"The join text is invalid or incomplete. Copy all of the text that `ostore datacenter add` printed.");
 

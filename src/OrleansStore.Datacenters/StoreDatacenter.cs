@@ -108,6 +108,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         status.Disks = Files.Watch;
         status.Files = Files.Keeping.Health;
         _router.DefaultKeyspace.Environment.Files = Files.Runtime;
+        _router.DefaultKeyspace.Environment.KnowsBuckets = !(Files.StartedEmpty && topology.DefaultGrows);
         Backups = new DatacenterBackups(options, environment, _router.DefaultKeyspace, _silo, Files.Runtime.EntriesPerJob / 2);
         status.Backups = Backups.Service;
         status.Protection = new DatacenterProtection(options, environment, _encryption, _silo, Files);
@@ -344,8 +345,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         {
             Datacenters = [.. datacenters],
             ReplicationFactor = options.ReplicationFactor,
-            BucketCount = options.BucketCount ?? (options.AutomaticBuckets ? null : stored?.Topology.BucketCount.Value) ?? Placement.BucketCount.Default.Value,
-            DefaultGrows = options.AutomaticBuckets || (options.BucketCount is null && stored is { Topology.DefaultGrows: true }),
+            BucketCount = options.BucketCount ?? stored?.Topology.BucketCount.Value ?? Placement.BucketCount.Default.Value,
+            DefaultGrows = options.BucketCount is null && stored?.Topology.DefaultGrows != false,
             PrimaryDatacenter = datacenters.SingleOrDefault(datacenter => datacenter.Name == primary)?.Id ?? DatacenterId.None,
         });
     }
@@ -372,12 +373,11 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
                 $"{options.Datacenter}.");
         }
 
-        var (created, setting) = (PeerIdentity.BucketCountOf(known), options.AutomaticBuckets ? PeerIdentity.AutomaticBuckets : options.BucketCount);
-        return setting is { } count && count != created
+        var created = PeerIdentity.BucketCountOf(known);
+        return options.BucketCount is { } count && count != created
             ? throw new StoreException(
                 ErrorCode.IdentityMismatch,
-                $"The bucket count was fixed when the store was created: it has {PeerIdentity.DescribeBuckets(created)}, " +
-                $"but the settings specify {PeerIdentity.DescribeBuckets(count)}.")
+                $"The bucket count was fixed when the store was created: it has {PeerIdentity.DescribeBuckets(created)}, but the settings specify {count}.")
             : known;
     }
 
@@ -385,9 +385,15 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// <remarks>Computing the placement can take a second with many buckets, so it must not delay heartbeats on the links' scheduler.</remarks>
     private Task<TimeSpan> AdoptTopologyAsync(CancellationToken stopping)
     {
-        var topology = _uplink.Topology;
+        var (before, topology) = (_topology.Current, _uplink.Topology);
         _silo.ChangeTopology(PlacementMap.Create(topology));
         _topology.Change(topology);
+        if (before.DefaultGrows && !topology.DefaultGrows)
+        {
+            // The store's own calls do not wait for the bucket count, and were routed by the proposed one.
+            _router.AbandonWaitingRequests();
+        }
+
         Array.ForEach(_growth, static worker => worker.Wake());
         return Task.FromResult(Worker.UntilWoken);
     }
@@ -434,6 +440,12 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private async Task ServeAsync()
     {
         var own = await FormedAsync().WaitAsync(_work.Stopping);
+        if (_router.DefaultKeyspace.Environment is { KnowsBuckets: false } routers)
+        {
+            await _topology.WhenAdoptedAsync(_uplink.Topology, _work.Stopping);
+            routers.KnowsBuckets = true;
+        }
+
         await _access.Raiser.StartAsync(_work);
         IReplicaStorage storage;
         try

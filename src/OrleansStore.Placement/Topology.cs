@@ -91,6 +91,12 @@ public sealed partial class Topology : IEquatable<Topology>
     /// <inheritdoc cref="TopologyDraft.DefaultGrows"/>
     internal bool DefaultGrows => SplitPlanOf(KeyspaceId.Default).Grows;
 
+    /// <summary>
+    /// Whether this topology replaces another. Apart from a later epoch, the fixed buckets of a store replace the growing keyspace that an empty folder has
+    /// proposed.
+    /// </summary>
+    internal bool Supersedes(Topology other) => Epoch > other.Epoch || (Epoch == other.Epoch && other.DefaultGrows && !DefaultGrows);
+
     /// <summary>Validates a draft.</summary>
     /// <returns>One sentence with values for each rule that is broken; empty if <see cref="Create"/> accepts the draft.</returns>
     public static ImmutableArray<string> Validate(TopologyDraft draft)

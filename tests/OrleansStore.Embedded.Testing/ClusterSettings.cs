@@ -29,10 +29,8 @@ internal sealed record ClusterSettings
 
     public ulong Seed { get; init; } = 1;
 
+    /// <summary>Null if the default keyspace grows.</summary>
     public int? BucketCount { get; init; } = 4;
-
-    /// <summary>Whether the default keyspace grows. <see cref="BucketCount"/> is then ignored.</summary>
-    public bool AutomaticBuckets { get; init; }
 
     /// <summary>The time that bytes take from one datacenter to another.</summary>
     public TimeSpan Latency { get; init; } = TimeSpan.FromMilliseconds(2);

@@ -28,7 +28,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
             Assert.Equal(0, await first.TerminateAsync());
         }
 
-        await AssertRefusedAsync("--buckets 128", stored: "64", wanted: "128");
+        await AssertRefusedAsync("--buckets 128", stored: "auto", wanted: "128");
         await AssertRefusedAsync("--primary dc3", stored: "by the ring", wanted: "dc3");
 
         await using var second = Run();

@@ -28,6 +28,7 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
     private readonly FeatureLevelUpgrader _upgrader;
     private readonly TopologyRegister _register;
     private readonly PlaintextGuard _plaintext;
+    private readonly Bootstrapper _bootstrapper;
     private readonly StepRunner _steps;
 
     private StoreFormation(
@@ -45,8 +46,8 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
         _restores = new RestoreDetector(storage, _state, history, _peers, outdated, random, logger);
         _upgrader = new FeatureLevelUpgrader(_state, history, _peers, program, time, logger) { IsEncrypted = plaintext == PlaintextRule.Encrypted };
         _plaintext = new PlaintextGuard(_state, _peers, plaintext);
-        var bootstrapper = new Bootstrapper(_state, _peers, _plaintext, _register, _setup, program, random, time, logger);
-        _steps = new StepRunner(_state, _peers, _plaintext, bootstrapper, _restores, outdated, _upgrader, _register, logger);
+        _bootstrapper = new Bootstrapper(_state, _peers, _plaintext, _register, _setup, program, random, time, logger);
+        _steps = new StepRunner(_state, _peers, _plaintext, _bootstrapper, _restores, outdated, _upgrader, _register, logger);
 
         _state.OwnChanged += () => OwnChanged?.Invoke(this, EventArgs.Empty);
         _state.MembersChanged += () => MembersChanged?.Invoke(this, EventArgs.Empty);
@@ -198,6 +199,12 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
     public string? Judge(PeerIdentity peer)
     {
         ArgumentNullException.ThrowIfNull(peer);
+        if (_bootstrapper.NoteBuckets(peer))
+        {
+            _steps.Run();
+            return $"{Own.Name} takes the bucket count of the store, {peer.BucketCount}, and will connect again";
+        }
+
         return _admission.FindRefusal(peer);
     }
 

@@ -30,12 +30,12 @@ internal sealed class FollowedTopology(Topology first, TimeProvider time) : ITop
         return subscription;
     }
 
-    /// <summary>Adopts a topology with a later epoch and ignores any other (invariant "epochs only rise").</summary>
+    /// <summary>Adopts a topology that supersedes the current one, and ignores any other (invariant "epochs only rise").</summary>
     public void Change(Topology next)
     {
         lock (_gate)
         {
-            if (IsAdopted(next.Epoch))
+            if (IsAdopted(next))
             {
                 return;
             }
@@ -54,9 +54,14 @@ internal sealed class FollowedTopology(Topology first, TimeProvider time) : ITop
     }
 
     /// <summary>Waits until the buckets and the router of this process use the topology of an epoch, or a later one.</summary>
-    public ValueTask WhenAdoptedAsync(Epoch epoch, CancellationToken cancellationToken) => _changed.WaitUntilAsync(() => IsAdopted(epoch), cancellationToken);
+    public ValueTask WhenAdoptedAsync(Epoch epoch, CancellationToken cancellationToken) =>
+        _changed.WaitUntilAsync(() => _adopted.Epoch >= epoch, cancellationToken);
 
-    private bool IsAdopted(Epoch epoch) => _adopted.Epoch >= epoch;
+    /// <summary>Waits until they use a topology, or one that supersedes it.</summary>
+    public ValueTask WhenAdoptedAsync(Topology topology, CancellationToken cancellationToken) =>
+        _changed.WaitUntilAsync(() => IsAdopted(topology), cancellationToken);
+
+    private bool IsAdopted(Topology topology) => !topology.Supersedes(_adopted);
 
     private void End(Subscription subscription)
     {

@@ -328,11 +328,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         }
 
         // The previous holder may have changed the topology since this silo last read it.
-        if (await _home.Formation.ReadAsync() is { } record)
-        {
-            Follow(record.Topology);
-        }
-
+        FollowStored(await _home.Formation.ReadAsync());
         var opened = await OwnUplink.OpenAsync(_home.Formation, Topology, Local, _listen, _options, _environment);
         opened.TopologyChanged += (_, _) => Follow(opened.Topology);
         (opened.TryAcceptBlocks, opened.Changed) = (TryAcceptBlocks, Changed);
@@ -368,11 +364,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                 $"The database of {Local.Name} was emptied because it had been restored from an older copy. This silo must restart.");
         }
 
-        if (record is not null)
-        {
-            Follow(record.Topology);
-        }
-
+        FollowStored(record);
         DataDirectoryChecks.RequireConsistent(_home.Formation, record, identity, Topology, Local.Id, _environment.Program);
         if (record is not { IsSetUp: true })
         {
@@ -411,12 +403,21 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     private async Task<bool> IsSuspectAsync() =>
         _sole is { } sole ? !sole.Formed.IsCompletedSuccessfully : await _home.Formation.FindSuspicionAsync() is not null;
 
+    /// <summary>Follows a record, unless it only has the proposal of earlier settings.</summary>
+    private void FollowStored(FormationRecord? record)
+    {
+        if (record is not null && (record.IsTopologyOfStore || record.Topology.Epoch > _topology.Epoch))
+        {
+            Follow(record.Topology);
+        }
+    }
+
     /// <summary>Adopts a topology that the holder of the links has written, unless it is already known here.</summary>
     private void Follow(Topology next)
     {
         lock (_stop)
         {
-            if (next.Epoch <= _topology.Epoch)
+            if (!next.Supersedes(_topology))
             {
                 return;
             }

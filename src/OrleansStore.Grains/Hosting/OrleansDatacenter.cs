@@ -270,7 +270,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         (to.Datacenter, to.ServiceId, to.DataDirectory, to.Postgres) = (from.Datacenter, from.ServiceId, from.DataDirectory, from.Postgres);
         (to.Seeds, to.Silo, to.PublicGateway, to.SiblingWait) = (from.Seeds, from.Silo, from.PublicGateway, from.SiblingWait);
         (to.BucketCount, to.Primary, to.Join, to.Encryption) = (from.BucketCount, from.Primary, from.Join, from.Encryption);
-        (to.AutomaticBuckets, to.NewStoreFile) = (from.AutomaticBuckets, from.NewStoreFile);
+        to.NewStoreFile = from.NewStoreFile;
         (to.StopPatience, to.Security, to.Access, to.Time, to.Backup) = (from.StopPatience, from.Security, from.Access, from.Time, from.Backup);
         (to.Links, to.Storage, to.Blocks, to.Buckets, to.Router) = (from.Links, from.Storage, from.Blocks, from.Buckets, from.Router);
     }

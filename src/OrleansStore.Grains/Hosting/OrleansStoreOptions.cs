@@ -61,15 +61,10 @@ public sealed class OrleansStoreOptions
     public string? Postgres { get; set; }
 
     /// <summary>
-    /// The bucket count of a new store. Null means 64, or the count of an existing store. An existing store with a different count is refused.
+    /// The fixed bucket count of the default keyspace of a new store. With null, that keyspace grows: it behaves like one of 64 buckets, starts with one, and
+    /// doubles by itself. Null also accepts any existing store, whereas a count must be that of the store.
     /// </summary>
     public int? BucketCount { get; set; }
-
-    /// <summary>
-    /// Whether the default keyspace of a new store grows: it behaves like one of 64 buckets, starts with one, and doubles by itself. It excludes
-    /// <see cref="BucketCount"/>. An existing store that was created without it is refused.
-    /// </summary>
-    public bool AutomaticBuckets { get; set; }
 
     /// <summary>The primary datacenter for all buckets of a new store. Null lets the ring decide, or keeps the setting of an existing store.</summary>
     public string? Primary { get; set; }
@@ -173,7 +168,6 @@ public sealed class OrleansStoreOptions
         DataDirectory = DataDirectory,
         Postgres = Postgres,
         BucketCount = BucketCount,
-        AutomaticBuckets = AutomaticBuckets,
         Primary = Primary,
         Silo = silo,
         Join = join,

@@ -7,6 +7,9 @@ namespace OrleansStore.Service.Pipeline;
 /// <summary>A watch that is authorized when it opens, and for as long as it runs.</summary>
 internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, WatchRequest request, RequestContext context) : GuardedRequest
 {
+    // How long a watch waits for an empty folder to find its store.
+    private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(5);
+
     public override string AuditName => "watch";
 
     public override void RequireEntry(AccessCheck access) => access.Client();
@@ -37,6 +40,7 @@ internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, Watch
             throw new StoreException(ErrorCode.BadRequest, "The range to watch is empty: no key can be in it.");
         }
 
+        await router.Environment.RequireBucketsAsync(StoreTimeout, cancellationToken);
         if (request.Range.Namespace.BelongsToFiles)
         {
             await router.RequireFilesAsync(cancellationToken);

@@ -64,7 +64,9 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
     private async ValueTask<TResult> RunAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
     {
         context = await Gate.EnterAsync(request, context, cancellationToken);
-        var validation = request.ValidateAsync(router, context, cancellationToken);
+        var validation = router.Environment.KnowsBuckets || !request.UsesRecords
+            ? request.ValidateAsync(router, context, cancellationToken)
+            : ValidateWithBucketsAsync(request, context, cancellationToken);
         if (!validation.IsCompleted && request.UsesRecords && context.Timeout > TimeSpan.Zero && context.Timeout <= router.Options.MaxTimeout)
         {
             context = await AwaitValidationAsync(validation.AsTask(), context);
@@ -109,6 +111,13 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         return request.OutlivesCaller ? await routed.AsTask().WaitAsync(cancellationToken) : await routed;
     }
 
+    private async ValueTask ValidateWithBucketsAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
+    {
+        var (environment, limit) = (router.Environment, router.Options.MaxTimeout);
+        await environment.RequireBucketsAsync(context.Timeout > TimeSpan.Zero && context.Timeout < limit ? context.Timeout : limit, cancellationToken);
+        await request.ValidateAsync(router, context, cancellationToken);
+    }
+
     /// <summary>Charges the waits for a level or a topology to the timeout of the request. A validation changes nothing, so it can be abandoned.</summary>
     /// <returns>The context, with the time that is left.</returns>
     private async ValueTask<RequestContext> AwaitValidationAsync(Task validation, RequestContext context)
@@ -119,8 +128,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         {
             // A later refusal has no caller any more.
             _ = validation.ContinueWith(static ended => ended.Exception, TaskScheduler.Current);
-            throw new StoreException(
-                ErrorCode.Unavailable, "A feature level, topology or upload that the request needs was not available in time. Try again.", isTransient: true);
+            throw router.Environment.CreateTimeout();
         }
 
         await validation;

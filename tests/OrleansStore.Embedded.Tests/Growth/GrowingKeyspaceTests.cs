@@ -35,7 +35,7 @@ public sealed class GrowingKeyspaceTests
     [Fact]
     public void OtherCounts_AreRefused()
     {
-        using var store = new VirtualCluster(new() { Datacenters = 1, AutomaticBuckets = true });
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = null });
 
         Assert.All([0, -1, 3, 128], count => Assert.Equal(ErrorCode.BadRequest, Refuse(() => Put(store, 1, new(Orders) { BucketsInUse = count }))));
         Assert.Equal(ErrorCode.BadRequest, Refuse(() => Put(store, 1, new(Orders) { Buckets = 1, BucketsInUse = 1 })));
@@ -61,7 +61,7 @@ public sealed class GrowingKeyspaceTests
     [InlineData("default")]
     public void LargeKeyspace_DoublesByItself_UpToItsLimit(string name)
     {
-        using var store = new VirtualCluster(new() { Datacenters = 1, AutomaticBuckets = true });
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = null });
         Put(store, 1, new KeyspaceWish(name) { Policy = new() { SplitBytes = 64 << 10, MaxBuckets = 4 } });
         var (keys, value) = (Enumerable.Range(0, 48).Select(static key => $"key{key}").ToList(), new string('x', 16 << 10));
 
@@ -79,7 +79,7 @@ public sealed class GrowingKeyspaceTests
     [InlineData(4, 0, 16)]
     public void Keyspace_DoublesEarlier_IfMoreSilosCouldHoldIt(int datacenters, int addedSilos, long mebibytes)
     {
-        using var store = new VirtualCluster(new() { Datacenters = datacenters, Spares = addedSilos, AutomaticBuckets = true });
+        using var store = new VirtualCluster(new() { Datacenters = datacenters, Spares = addedSilos, BucketCount = null });
         store.Numbers.Skip(datacenters).ToList().ForEach(number => store.AddSilo(number, seed: 1));
         Put(store, 1, new KeyspaceWish(Orders) { Policy = new() { SplitBytes = 0 } });
         Put(store, 1, new KeyspaceWish("named") { Policy = new() { Synchronous = ["dc2", "dc3"] } });
@@ -140,58 +140,11 @@ public sealed class GrowingKeyspaceTests
             store[map.PrimaryOf(bucket).Value].Buckets.StatusOf(bucket)!.Value.Config.Voters.Select(static each => each.Datacenter).Order()));
     }
 
-    [Theory]
-    [InlineData(true, false)]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    public void WipedSilo_Rejoins(bool isAutomatic, bool isOfRelease07)
-    {
-        var settings = new ClusterSettings { BucketCount = null, AutomaticBuckets = isAutomatic };
-        using var store = new VirtualCluster(isOfRelease07 ? settings with { Program = new(8, FeatureLevels.Contention, "0.7.0") } : settings);
-        Write(store, 1, "default", "key", "value");
-        if (isAutomatic)
-        {
-            Split(store, "default", 4);
-        }
-
-        store.Configure(3, own => own with { Program = settings.Program });
-        store.Wipe(3);
-
-        Assert.Equal("value", Read(store, 3, "default", "key"));
-        Assert.Equal(isAutomatic ? 4 : 64, store[3].BucketCount);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void WipedSilo_IsToldTheSetting_IfItsBucketsDiffer(bool isAutomatic)
-    {
-        using var store = new VirtualCluster(new() { BucketCount = null, AutomaticBuckets = isAutomatic });
-
-        store.Configure(3, own => own with { AutomaticBuckets = !isAutomatic });
-        store.Replace(3);
-
-        var advice = $"the store was created with --buckets {(isAutomatic ? "auto" : "64")}";
-        store.RunUntil(() => store.Find(3)?.Store.NotReadyReason?.Contains(advice, StringComparison.Ordinal) == true);
-    }
-
-    [Fact]
-    public void Restart_KeepsTheGrowingDefault_WithoutTheSetting()
-    {
-        using var store = new VirtualCluster(new() { Datacenters = 1, AutomaticBuckets = true });
-        Write(store, 1, "default", "key", "value");
-
-        store.Configure(1, static own => own with { AutomaticBuckets = false, BucketCount = null });
-        store.Restart(1);
-
-        Assert.Equal(("value", 1), (Read(store, 1, "default", "key"), store[1].BucketCount));
-    }
-
     // Release 0.7 reads versions up to 4, and takes a section of the topology that it does not know for damage. For version 5 it names the needed release.
     [Fact]
     public void BootstrapRecord_HasAVersionThatRelease07Refuses_IfAKeyspaceGrows()
     {
-        using var store = new VirtualCluster(new() { Datacenters = 1, AutomaticBuckets = true });
+        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = null });
         Write(store, 1, "default", "key", "value");
 
         Assert.Equal(5, store.DiskOf(1).Content("data/dc1/formation.bin")[4]);

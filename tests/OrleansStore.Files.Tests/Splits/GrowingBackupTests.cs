@@ -96,7 +96,7 @@ public sealed class GrowingBackupTests : IDisposable
         source.PutKeyspace(new KeyspaceWish(Orders) { Policy = new KeyspacePolicy { SplitBytes = SplitPlan.MinSplitBytes } });
         var backup = source.TakeBackup();
         Assert.Equal(1, source.Execute(1, new GetBackupRequest(backup, null)).Manifest.Keyspaces[1].BucketCount);
-        var store = _scene.Start(adapt: static settings => settings with { AutomaticBuckets = true });
+        var store = _scene.Start(adapt: static settings => settings with { BucketCount = null });
         store.PutKeyspace(new KeyspaceWish("empty"));
         if (!isWhole)
         {
@@ -193,7 +193,7 @@ public sealed class GrowingBackupTests : IDisposable
 
     private VirtualCluster StartFilled(string keyspace, int datacenters = 1)
     {
-        var store = _scene.Start(datacenters, adapt: settings => settings with { AutomaticBuckets = keyspace == "default" });
+        var store = _scene.Start(datacenters, adapt: settings => settings with { BucketCount = keyspace == "default" ? null : settings.BucketCount });
         store.PutKeyspace(new KeyspaceWish(keyspace));
         Fill(store, keyspace);
         return store;

@@ -22,7 +22,7 @@ internal static class ProductFeatures
         ("It chooses where the same logs, snapshots and blocks are kept.", ["DatacenterOptions.DataDirectory", "DatacenterOptions.Postgres"]),
         ("It protects or times the connections between datacenters.", ["DatacenterOptions.Security", "DatacenterOptions.Links"]),
         ("It names the members of the store.", ["DatacenterOptions.Datacenter", "DatacenterOptions.Datacenters", "DatacenterOptions.Join"]),
-        ("It lays out a new store.", ["DatacenterOptions.AutomaticBuckets", "DatacenterOptions.BucketCount", "DatacenterOptions.Primary"]),
+        ("It lays out a new store.", ["DatacenterOptions.BucketCount", "DatacenterOptions.Primary"]),
     ];
 
     public static IEnumerable<string> List()

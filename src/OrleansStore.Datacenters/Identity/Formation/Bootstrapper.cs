@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity.Formation;
 
@@ -16,10 +17,33 @@ internal sealed class Bootstrapper(
     ILogger logger)
 {
     private bool _isWaitLogged;
+    private int? _bucketsOfStore;
+
+    /// <summary>Whether the settings name no bucket count, and no store has decided on one.</summary>
+    private bool AcceptsAnyBuckets => !state.Record.IsTopologyOfStore && state.IsFirstTopology && state.Topology.DefaultGrows;
+
+    /// <summary>Notes the fixed bucket count of a peer's store. The link is refused until the next step has adopted that count.</summary>
+    /// <returns>Whether that step is due.</returns>
+    public bool NoteBuckets(PeerIdentity peer)
+    {
+        var isDue = AcceptsAnyBuckets && peer.HoldsStore && BucketCount.TryCreate(peer.BucketCount, out _);
+        _bucketsOfStore = isDue ? peer.BucketCount : _bucketsOfStore;
+        return isDue;
+    }
 
     /// <returns>Whether a step was taken, in which case more steps may follow.</returns>
     public async ValueTask<bool> StepAsync()
     {
+        if (_bucketsOfStore is { } count && AcceptsAnyBuckets)
+        {
+            var (datacenters, goal) = (state.Topology.Datacenters, state.Topology.Goal);
+            var draft = new TopologyDraft { Datacenters = datacenters, ReplicationFactor = goal.ReplicationFactor, PrimaryDatacenter = goal.PrimaryDatacenter };
+            await state.SaveAsync(state.Record with { Topology = Topology.Create(draft with { BucketCount = count }) });
+            state.PublishTopology();
+            state.NotifyPeers();
+            return true;
+        }
+
         var decision = Decide();
         if (decision.Kind == FormationStep.Wait)
         {

@@ -54,7 +54,7 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
     public void SetClaimant(KeyspaceId keyspace, DatacenterId claimant) =>
         _claimants = claimant == DatacenterId.None ? _claimants.Remove(keyspace) : _claimants.SetItem(keyspace, claimant);
 
-    /// <summary>Adopts a topology if its epoch is higher (invariant "epochs only rise").</summary>
+    /// <summary>Adopts a topology if it supersedes the current one (invariant "epochs only rise").</summary>
     /// <param name="next">The new topology.</param>
     /// <param name="complete">Runs once <see cref="Placement"/> returns the new topology, and before <see cref="ReadAdopted"/> does.</param>
     /// <returns>The previous topology; null if the new one was ignored.</returns>
@@ -63,7 +63,7 @@ internal sealed class SiloTopology(DatacenterId local, IMemberDirectory members,
         lock (_gate)
         {
             var before = _placement;
-            if (next.Topology.Epoch <= before.Topology.Epoch)
+            if (!next.Topology.Supersedes(before.Topology))
             {
                 return null;
             }

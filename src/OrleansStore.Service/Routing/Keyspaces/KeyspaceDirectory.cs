@@ -98,7 +98,7 @@ internal sealed class KeyspaceDirectory : IKeyspaceLookup, ITopologyObserver
         ArgumentNullException.ThrowIfNull(topology);
         lock (_lock)
         {
-            if (topology.Epoch > Map.Topology.Epoch)
+            if (topology.Supersedes(Map.Topology))
             {
                 var map = PlacementMap.Create(topology);
                 FollowKeyspaces(map);

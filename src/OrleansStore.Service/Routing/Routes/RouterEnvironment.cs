@@ -36,6 +36,17 @@ internal sealed class RouterEnvironment : IDisposable
     /// <summary>Set after the routers of all keyspaces have adopted a topology.</summary>
     public Signal TopologyAdopted { get; }
 
+    /// <summary>False while an empty folder may still take another bucket count from its store. No key can be routed until then.</summary>
+    public bool KnowsBuckets
+    {
+        get => Volatile.Read(ref field);
+        set
+        {
+            Volatile.Write(ref field, value);
+            TopologyAdopted.Set();
+        }
+    } = true;
+
     public IBucketClient Client { get; }
 
     /// <summary>The status and administration of this datacenter, which the engine provides.</summary>
@@ -100,6 +111,24 @@ internal sealed class RouterEnvironment : IDisposable
 
     /// <summary>Returns 48 bits of wall-clock time, followed by 16 random bits that break ties.</summary>
     private ulong CreateTimestamp() => ((ulong)Wall.UnixMilliseconds << 16) | (ushort)Random.NextUInt64();
+
+    /// <summary>Completes once <see cref="KnowsBuckets"/> is true.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Unavailable"/>, after the timeout.</exception>
+    public async ValueTask RequireBucketsAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (!await TopologyAdopted.TryWaitUntilAsync(() => KnowsBuckets, timeout, cancellationToken))
+        {
+            throw CreateTimeout();
+        }
+    }
+
+    /// <summary>Creates the refusal of a request that has waited in vain before it was routed.</summary>
+    public StoreException CreateTimeout() => new(
+        ErrorCode.Unavailable,
+        Status.NotReadyReason is { } reason
+            ? $"This datacenter is not ready: {reason}"
+            : "A feature level, topology or upload that the request needs was not available in time. Try again.",
+        isTransient: true);
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = Options.ThrottleDelay };
 
