@@ -11,7 +11,7 @@ internal static class TokenHandler
     public static async Task GetSelfAsync(ConsulCall call)
     {
         // Clients recognize this answer, and then go on without a valid token.
-        if (call.Exchange.Store.FindAccessControl()!.Mode != AccessMode.On && call.Context.Principal.Identity is not { IsAuthenticated: true })
+        if (call.Exchange.Store.Access!.Mode != AccessMode.On && call.Context.Principal.Identity is not { IsAuthenticated: true })
         {
             throw new ConsulException(StatusCodes.Status401Unauthorized, "ACL support disabled");
         }

@@ -7,7 +7,6 @@ using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Diagnostics;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
-using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Postgres;
@@ -79,9 +78,6 @@ public sealed class DatacenterOptions
 
     /// <summary>The name of this silo. Null means the one in the data folder, or else the founding silo of the datacenter.</summary>
     internal string? Silo { get; set; }
-
-    /// <summary>Decides what callers may do. By default, everything is allowed.</summary>
-    internal IAuthorizer Authorizer { get; init; } = new AllowAllAuthorizer();
 
     /// <summary>The number of replicas of each bucket in a new store. Only simulated runs change it.</summary>
     internal int ReplicationFactor { get; init; } = 3;

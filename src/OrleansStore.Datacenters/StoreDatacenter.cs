@@ -13,9 +13,10 @@ using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Engine;
-using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
@@ -98,8 +99,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var status = _status = new DatacenterStatus(_silo, uplink, _access, _encryption, _damage, options, _topology, environment.Time);
         var access = _access.Complete(options.Router.Access) with { Environment = new(environment.Scheduler, _silo.Supervisor) };
         var routing = options.Router with { Access = access };
-        _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
-        _access.Attach(((IRequestExecutor)_router).Access!);
+        _router = new StoreRouter(_silo, _topology, status, environment.Time, environment.Random, routing);
+        _access.Attach(_router.Access);
         Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo, isEncrypted: keys is not null, home.BlockPool)
         {
             StartedEmpty = home.Formation.Identity is null,
@@ -242,7 +243,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// <exception cref="StoreException">It was refused.</exception>
     public async Task<byte[]> ChangeTopologyAsync(DatacenterChange change)
     {
-        await _router.ChangeDatacenterAsync(change, _work.Stopping);
+        await _router.ExecuteAsync(new ChangeDatacenterRequest(change), InternalPrincipal.Context, _work.Stopping);
         return _uplink.Topology.Encode();
     }
 

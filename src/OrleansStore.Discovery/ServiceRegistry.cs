@@ -271,7 +271,6 @@ internal sealed class ServiceRegistry : IAsyncDisposable
         return new(_store, operation, RunAsync)
         {
             Reads = reads,
-            Lists = reads is null ? AccessKeys.Services : null,
             IsStale = query.AllowStale,
             Waits = query.Wait > TimeSpan.Zero && query.AfterIndex > 0,
         };

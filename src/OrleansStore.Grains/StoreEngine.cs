@@ -80,7 +80,7 @@ internal sealed partial class StoreEngine(
     public BackupService? Backups => _datacenter?.Backups.Service;
 
     /// <summary>The access control of this silo; null before the store has started.</summary>
-    public AccessControl? Access => _datacenter?.Store.FindAccessControl();
+    public AccessControl? Access => _datacenter?.Store.Access;
 
     public void Participate(ISiloLifecycle lifecycle)
     {

@@ -37,7 +37,7 @@ internal sealed record FacadeContext(IStoreService Store, HttpFacadeOptions Opti
     public CrossOriginPolicy? Cors { get; } = Options.CorsOrigins.Count > 0 ? new(Options.CorsOrigins) : null;
 
     /// <summary>The protection of an open store against web pages.</summary>
-    public WebPageGuard Pages { get; } = new(Store.FindAccessControl(), Options.AllowedHosts);
+    public WebPageGuard Pages { get; } = new(Store.Access, Options.AllowedHosts);
 
     /// <summary>The admission slots for requests to the store. Each front has its own, so a stalled keyspace of one does not block the others.</summary>
     public RequestGate Requests { get; } = new(Options.MaxConcurrentRequests);

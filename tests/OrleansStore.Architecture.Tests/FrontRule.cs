@@ -11,8 +11,9 @@ internal static class FrontRule
     private static readonly string[] ForbiddenTypes =
         ["InternalPrincipal", "KeyspaceRouter", "KeyspaceDirectory", "StoreRouter", "RequestPipeline", "CoordinationSteps", "CoordinationListing"];
 
-    // These methods of the service are no requests of a caller: one selects a keyspace, and the host calls the others when it starts and stops.
-    private static readonly string[] AllowedMethods = ["OpenKeyspaceAsync", "AnnounceAsync", "PrepareToStop"];
+    // Only the first two are requests of a caller. Three more find a keyspace or a route, and the host calls the others when it starts and stops.
+    private static readonly string[] AllowedMethods =
+        ["ExecuteAsync", "WatchAsync", "OpenKeyspaceAsync", "FindRoute", "RefreshRoutesAsync", "AnnounceAsync", "PrepareToStop"];
 
     public static IEnumerable<string> Check(string assemblyFile)
     {

@@ -8,6 +8,7 @@ using OrleansStore.Files.Transfer;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Embedded.Testing;
@@ -84,7 +85,7 @@ internal static class ClusterCalls
     public static void PutKeyspace(this VirtualCluster cluster, KeyspaceWish wish)
     {
         var through = cluster.Running.First();
-        cluster.Run(through, async () => await cluster[through].Store.PutKeyspaceAsync(wish, CancellationToken.None));
+        cluster.Run(through, async () => await cluster[through].Store.ExecuteAsync(new PutKeyspaceRequest(wish), InternalPrincipal.Context, default));
         var epoch = cluster[through].Uplink.Topology.Epoch;
         cluster.RunUntil(() => cluster.Running.All(number => cluster.TransfersOf(number).Environment.Topology.Current.Epoch >= epoch));
     }

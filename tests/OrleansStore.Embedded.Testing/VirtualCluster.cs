@@ -3,6 +3,8 @@ using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Service;
 using OrleansStore.Service.Availability;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Silos;
 using OrleansStore.Storage.Testing;
 
@@ -212,7 +214,8 @@ internal sealed class VirtualCluster : IDisposable
         Run(number, async () => await call(this[number].Store, Context(TimeSpan.FromSeconds(5))));
 
     /// <summary>Asks a datacenter whether it may be stopped.</summary>
-    public StopAdvice AdviseStop(int number) => Run(number, static (store, _) => store.AdviseStopAsync());
+    public StopAdvice AdviseStop(int number) =>
+        Run(number, static (store, _) => store.ExecuteAsync(new StopAdviceRequest(), InternalPrincipal.Context, default));
 
     public void Dispose() => World.Dispose();
 }

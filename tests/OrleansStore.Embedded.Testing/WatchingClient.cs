@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using OrleansStore.Service;
 
 namespace OrleansStore.Embedded.Testing;
 
@@ -66,7 +67,7 @@ internal sealed class WatchingClient(VirtualCluster store, WatchRequest request,
         _watching = store.ProcessOf(number).Start(async () =>
         {
             var opened = keyspace is null ? source : await source.OpenKeyspaceAsync(keyspace, stop.Token);
-            await foreach (var told in opened.WatchAsync(from, new ClaimsPrincipal(), stop.Token))
+            await foreach (var told in opened.WatchAsync(from, new RequestContext(Timeout.InfiniteTimeSpan, new ClaimsPrincipal()), stop.Token))
             {
                 if (Connections != connection)
                 {

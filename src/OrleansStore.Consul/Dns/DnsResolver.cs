@@ -24,7 +24,7 @@ internal sealed class DnsResolver(IStoreService store, ServiceRegistry registry)
 
     public async Task<(ResponseCode Code, List<DnsAnswer> Answers)> ResolveAsync(Question question, IPAddress? client, CancellationToken cancellationToken)
     {
-        var context = new RequestContext(Timeout, store.FindAccessControl()?.Authenticator.Anonymous ?? new ClaimsPrincipal()) { Address = client };
+        var context = new RequestContext(Timeout, store.Access?.Authenticator.Anonymous ?? new ClaimsPrincipal()) { Address = client };
         var (code, answers) = await FollowAliasesAsync(question, context, cancellationToken);
         Dictionary<string, IResourceRecord[]> targets = [];
         for (var i = 0; i < answers.Count && targets.Count < MaxTargets; i++)

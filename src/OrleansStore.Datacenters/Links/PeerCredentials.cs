@@ -86,7 +86,7 @@ public sealed class PeerCredentials : IDisposable
         (TrustAnchors.Review(chain, errors, TimeProvider.System.GetUtcNow()) & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
 
     /// <summary>Shows the certificate in the status of its datacenter.</summary>
-    internal void ReportTo(IStoreService store) => store.FindAccessControl()!.Certificates.Peer = _certificate;
+    internal void ReportTo(IStoreService store) => store.Access!.Certificates.Peer = _certificate;
 
     private static SslServerAuthenticationOptions ForServer(CertificateSet certificates) => new()
     {

@@ -21,7 +21,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
 
     private readonly TopologyAgreement _agreement = new(silo, uplink, followed, time);
 
-    /// <summary>As <see cref="Service.IStoreService.PutKeyspaceAsync"/>.</summary>
+    /// <summary>As <see cref="Service.Requests.PutKeyspaceRequest"/>.</summary>
     public Task<KeyspaceStatus> PutAsync(KeyspaceWish spec, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
         var isNew = false;
@@ -63,7 +63,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         }
     }, cancellationToken);
 
-    /// <summary>As <see cref="Service.IStoreService.DeleteKeyspaceAsync"/>.</summary>
+    /// <summary>As <see cref="Service.Requests.DeleteKeyspaceRequest"/>.</summary>
     public Task DeleteAsync(string name, bool destroysLockedFiles, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
         // A silo that has been emptied cannot help a bucket to a majority, so the deletion need not wait for it.

@@ -15,7 +15,7 @@ internal static class KeyspacePlan
     /// <param name="spec">The requested state of the keyspace.</param>
     /// <param name="replicaOf">Returns the current replica of a datacenter.</param>
     /// <param name="level">The feature level of the data.</param>
-    /// <exception cref="StoreException">The spec is refused. <see cref="Service.IStoreService.PutKeyspaceAsync"/> lists the codes.</exception>
+    /// <exception cref="StoreException">The spec is refused. <see cref="Service.Requests.PutKeyspaceRequest"/> lists the codes.</exception>
     public static Topology Put(Topology topology, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf, ushort level)
     {
         var found = FindServing(topology, spec.Name);

@@ -102,7 +102,7 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     /// <summary>The folders that choose the next topology.</summary>
     ImmutableArray<ReplicaId> Acceptors { get; }
 
-    /// <summary>As <see cref="IStoreService.GetVersionAsync"/>.</summary>
+    /// <summary>As <see cref="Service.Requests.VersionRequest"/>.</summary>
     ValueTask<StoreVersion> GetVersionAsync();
 
     /// <summary>Raises the feature level of the data now, if all datacenters are ready for it.</summary>

@@ -1,4 +1,3 @@
-using System.Text;
 using OrleansStore.Discovery.State;
 using OrleansStore.Discovery.Views;
 using OrleansStore.Service;
@@ -20,11 +19,8 @@ internal sealed class RegistryRequest<TResult>(
 
     public override string OperationName => operation;
 
-    /// <summary>A key that the caller needs the right to read.</summary>
+    /// <summary>A key that the caller needs the right to read. A list has none, and leaves out what <see cref="Rights"/> does not cover.</summary>
     public StoreKey? Reads { get; init; }
-
-    /// <summary>The prefix of the keys that the call lists. The call itself leaves out what <see cref="Rights"/> does not cover.</summary>
-    public string? Lists { get; init; }
 
     /// <summary>Whether the call needs no other datacenter, so that it is served during the grace period of access control.</summary>
     public bool IsStale { get; init; }
@@ -37,7 +33,7 @@ internal sealed class RegistryRequest<TResult>(
 
     public override bool MayWaitLong => Waits;
 
-    private CheckedKeyspace Keyspace => new(store.Known?.Map.Keyspace ?? default, RegistryKeys.Keyspace, IsStale);
+    private CheckedKeyspace Keyspace => new(RegistryKeys.Keyspace, IsStale);
 
     public override void RequireEntry(AccessCheck access)
     {
@@ -52,11 +48,6 @@ internal sealed class RegistryRequest<TResult>(
         if (Reads is { } key)
         {
             inRegistry.Record(StoreAction.Read, key);
-        }
-
-        if (Lists is not null)
-        {
-            inRegistry.Consult(AccessScope.Records, StoreAction.Scan, NamespaceId.Default, Encoding.UTF8.GetBytes(Lists));
         }
 
         Volatile.Write(ref _rights, inRegistry.Limits);
@@ -76,6 +67,6 @@ internal sealed class RegistryRequest<TResult>(
                 access.In(Keyspace).Record(action, key);
             }
         });
-        await ((IRequestExecutor)store.Router.Service).Gate!.AuthorizeAsync(check, context, cancellationToken);
+        await store.Router.Service.Gate!.AuthorizeAsync(check, context, cancellationToken);
     }
 }

@@ -114,7 +114,7 @@ internal sealed class RegistryView(RegistryStore store)
     {
         var request = RegistryKeys.Watch with { Initial = true, From = _token };
         var listing = _token is null ? RegistryState.Empty : null;
-        await foreach (var change in keyspace.Service.StreamAsync(request, RegistryStore.OwnContext(FaultDelay), stopping))
+        await foreach (var change in keyspace.Service.WatchAsync(request, RegistryStore.OwnContext(FaultDelay), stopping))
         {
             if (store.Known != keyspace)
             {

@@ -56,7 +56,7 @@ internal static class ElectionHandler
             Progress = new WatchProgress(null),
         };
         KeyValue? sent = null;
-        await foreach (var next in call.Store.StreamAsync(watch, call.Context, call.Ended))
+        await foreach (var next in call.Store.WatchAsync(watch, call.Context, call.Ended))
         {
             var read = next.Kind is WatchEventKind.Open or WatchEventKind.Change
                 ? new RangeRequest(queue.First()) { Revision = Translation.NumberOf(next.Revision) }

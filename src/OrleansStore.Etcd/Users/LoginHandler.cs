@@ -50,7 +50,7 @@ internal static class LoginHandler
 
     public static async ValueTask<AuthDisableResponse> DisableAsync(EtcdCall call, AuthDisableRequest _)
     {
-        if (call.Front.Store.FindAccessControl()!.Options.Mode == AccessMode.On)
+        if (call.Front.Store.Access!.Options.Mode == AccessMode.On)
         {
             await call.RequireAdministratorAsync();
             throw EtcdErrors.Of(StatusCode.FailedPrecondition, "This server was started with --access on. Remove that setting first. Nothing changed.");

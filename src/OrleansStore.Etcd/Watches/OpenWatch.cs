@@ -88,7 +88,7 @@ internal sealed class OpenWatch(EtcdCall call, long id, WatchCreateRequest reque
     {
         try
         {
-            await foreach (var next in call.Store.StreamAsync(watch, call.Context, _end.Token))
+            await foreach (var next in call.Store.WatchAsync(watch, call.Context, _end.Token))
             {
                 await ForwardAsync(next);
             }

@@ -3,7 +3,7 @@ using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Files.Requests;
 
-/// <summary>Deletes or counts the files with a prefix, as <see cref="Service.IStoreService.DeletePrefixAsync"/> does for records.</summary>
+/// <summary>Deletes or counts the files with a prefix, as <see cref="Service.Requests.DeletePrefixRequest"/> does for records.</summary>
 /// <param name="deletion">A deletion in <see cref="NamespaceId.Files"/>.</param>
 internal sealed class DeleteFilesRequest(PrefixDeletion deletion) : FileRequest<PrefixDeletionResult>
 {

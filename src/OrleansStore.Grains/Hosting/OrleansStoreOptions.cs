@@ -6,7 +6,6 @@ using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
-using OrleansStore.Service.Routing.Access;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Grains.Hosting;
@@ -110,9 +109,6 @@ public sealed class OrleansStoreOptions
     /// <summary>The timeouts and limits of the router.</summary>
     public RouterOptions Router { get; set; } = new();
 
-    /// <inheritdoc cref="DatacenterOptions.Authorizer"/>
-    internal IAuthorizer Authorizer { get; set; } = new AllowAllAuthorizer();
-
     /// <summary>Whether the silo is known to be the only one in its cluster. If so, it claims its database exclusively.</summary>
     internal bool IsOnlySilo { get; set; }
 
@@ -180,6 +176,5 @@ public sealed class OrleansStoreOptions
         Backup = Backup,
         Buckets = Buckets,
         Router = Router,
-        Authorizer = Authorizer,
     };
 }

@@ -134,7 +134,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         try
         {
             var (store, context) = await EnterAsync("watch", WatchEntryTimeout);
-            var events = store.StreamAsync(request, context, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            var events = store.WatchAsync(request, context, cancellationToken).GetAsyncEnumerator(cancellationToken);
             await events.MoveNextAsync();
             return (events, null);
         }

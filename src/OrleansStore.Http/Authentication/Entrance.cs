@@ -15,9 +15,9 @@ internal sealed class Entrance(FacadeContext facade, Meter meter) : IDisposable
         "In the options of the store, set Access.Mode to On, or to Off if everyone may use it.";
 
     // A service that an application has implemented has no access control.
-    private readonly RequestAuthenticator? _authenticator = facade.Store.FindAccessControl() is { } access ? new(facade, access, meter) : null;
+    private readonly RequestAuthenticator? _authenticator = facade.Store.Access is { } access ? new(facade, access, meter) : null;
 
-    private readonly AccessControl? _access = facade.Store.FindAccessControl();
+    private readonly AccessControl? _access = facade.Store.Access;
 
     /// <exception cref="StoreException">The caller may not enter.</exception>
     public async ValueTask EnterAsync(Exchange exchange)

@@ -20,7 +20,7 @@ internal sealed class FrontAuthenticator
     /// <param name="meter">The meter of the front; not owned.</param>
     public FrontAuthenticator(FacadeContext facade, string protocol, Meter meter)
     {
-        _access = facade.Store.FindAccessControl() ?? throw new ArgumentException("A front needs a store with access control.", nameof(facade));
+        _access = facade.Store.Access ?? throw new ArgumentException("A front needs a store with access control.", nameof(facade));
         _limiter = facade.Failures;
         _certificates = new CertificateLogins(_access.Authenticator, facade.Time);
         _failures = meter.CreateCounter<long>($"orleansstore.{protocol}.authentication.failures", "{request}", "Requests whose credential was not accepted.");

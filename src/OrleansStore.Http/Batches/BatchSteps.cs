@@ -18,7 +18,7 @@ internal sealed class BatchSteps(Exchange exchange, bool isWrite)
 
     /// <summary>Calls a function for each index, in ascending order and several at a time.</summary>
     /// <remarks>The body of the batch bounds the bytes of its writes, but each read may find a value of the largest size.</remarks>
-    public Task ForEachAsync(int count, Func<int, Task> run) => (isWrite ? exchange.Store.GetFanOut() : FanOut.Narrow).ForEachAsync(count, index =>
+    public Task ForEachAsync(int count, Func<int, Task> run) => (isWrite ? exchange.Store.FanOut : FanOut.Narrow).ForEachAsync(count, index =>
     {
         _aborted.ThrowIfCancellationRequested();
         return run(index);

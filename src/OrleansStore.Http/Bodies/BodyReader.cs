@@ -31,7 +31,7 @@ internal static class BodyReader
         }
 
         if (declared > WorkKind.LargeWriteBytes && declared <= maxBytes
-            && exchange.Facade.Store.FindAdmission()?.FindBacklog(exchange.Flow, exchange.Remaining) is { } backlog)
+            && exchange.Facade.Store.Admission?.FindBacklog(exchange.Flow, exchange.Remaining) is { } backlog)
         {
             return new ValueTask<BodyResult>(new BodyResult([], Problem.Throttled(backlog)));
         }

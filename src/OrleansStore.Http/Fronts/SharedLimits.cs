@@ -2,7 +2,6 @@ using OrleansStore.Http.Authentication;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Metrics;
 using OrleansStore.Service;
-using OrleansStore.Service.Pipeline;
 
 namespace OrleansStore.Http.Fronts;
 
@@ -14,7 +13,7 @@ internal sealed class SharedLimits(HttpFacadeOptions options, TimeProvider time,
     public AnswerBudget Answers { get; } = new(options.MaxBufferedAnswerBytes, time)
     {
         StallTimeout = options.StalledAnswerTimeout,
-        IsMemoryScarce = () => store is IRequestExecutor { IsMemoryScarce: true },
+        IsMemoryScarce = () => store is { IsMemoryScarce: true },
         LargestAnswerBytes = Math.Max(options.LargestAnswerBytes, options.MaxBufferedAnswerBytes),
     };
 

@@ -20,7 +20,7 @@ internal static class AddressAnnouncement
 
     /// <summary>Creates the group for the announcements of a host, which stops it before the store.</summary>
     public static WorkGroup CreateGroup(IStoreService store, TimeProvider time) =>
-        new(store.FindAccessControl()?.Supervisor ?? new Supervisor(time, NullLogger.Instance), time, TaskScheduler.Default);
+        new(store.Access?.Supervisor ?? new Supervisor(time, NullLogger.Instance), time, TaskScheduler.Default);
 
     /// <summary>Announces the address of a front, if it has one, until the store has accepted it.</summary>
     public static void Start(WorkGroup work, IStoreService store, string front, Uri? address, Func<Uri, CancellationToken, ValueTask<bool>> announce)

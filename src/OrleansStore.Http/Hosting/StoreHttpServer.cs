@@ -54,7 +54,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         var settings = options.Value;
         _store = services.GetService<IStoreService>()
             ?? throw new InvalidOperationException("AddOrleansStoreHttp needs a store in this process. Call AddOrleansStore on the silo builder.");
-        RequireProtection(settings, _store.FindAccessControl());
+        RequireProtection(settings, _store.Access);
         _tls = settings.Tls?.Load(_store.Datacenter, loggers, services.GetService<TimeProvider>() ?? TimeProvider.System);
         _tls?.ReportTo(_store);
         _limits = new WebServerLimits(settings.Memory, settings.Descriptors, loggers, TimeProvider.System);

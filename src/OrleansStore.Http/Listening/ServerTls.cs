@@ -48,7 +48,7 @@ internal sealed partial class ServerTls : IDisposable
     /// <summary>Shows the certificate in the status of its datacenter.</summary>
     public void ReportTo(IStoreService store)
     {
-        if (store.FindAccessControl() is { Certificates: var inventory } access)
+        if (store.Access is { Certificates: var inventory } access)
         {
             (inventory.RequiresClientCertificate, inventory.Http) = (_requiresClientCertificate, _certificate);
             if (inventory.FindOpenAccess(access.Mode) is { } warning)

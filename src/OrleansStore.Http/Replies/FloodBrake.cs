@@ -10,7 +10,7 @@ internal static class FloodBrake
     /// <summary>Counts a throttled request, and delays it for no longer than it could have waited for its turn.</summary>
     public static Task ApplyAsync(Exchange exchange)
     {
-        if (exchange.Facade.Store.FindAdmission() is not { } gate)
+        if (exchange.Facade.Store.Admission is not { } gate)
         {
             return Task.CompletedTask;
         }

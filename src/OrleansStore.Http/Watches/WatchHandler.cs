@@ -27,7 +27,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(exchange.Http.RequestAborted, stopping);
-        var events = exchange.Store.StreamAsync(query.Request, exchange.Context, end.Token).GetAsyncEnumerator(end.Token);
+        var events = exchange.Store.WatchAsync(query.Request, exchange.Context, end.Token).GetAsyncEnumerator(end.Token);
         await using (events.ConfigureAwait(false))
         {
             // An invalid watch fails before its first event, while the error can still be sent as an HTTP status.

@@ -32,7 +32,7 @@ internal sealed class S3Authenticator
     public S3Authenticator(IStoreService store, S3RootKey? rootKey, FailureLimiter limiter, Meter meter)
     {
         _store = store;
-        _access = store.FindAccessControl() ?? throw new ArgumentException("The S3 front needs a store with access control.", nameof(store));
+        _access = store.Access ?? throw new ArgumentException("The S3 front needs a store with access control.", nameof(store));
         _root = rootKey is null
             ? null
             : (rootKey, Caller.Root(new AccessCredential(rootKey.Id, AccessUser.RootName, CredentialKind.S3Key) { Keyspace = rootKey.Keyspace }));

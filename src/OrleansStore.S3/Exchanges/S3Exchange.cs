@@ -30,7 +30,7 @@ internal sealed class S3Exchange(Exchange request, S3Target target, IStoreServic
 
     public HttpContext Http => request.Http;
 
-    public FanOut FanOut => store.GetFanOut();
+    public FanOut FanOut => store.FanOut;
 
     public RouteHint? Route => store.FindRoute(default);
 

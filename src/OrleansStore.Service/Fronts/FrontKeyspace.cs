@@ -55,7 +55,7 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
     /// <summary>Returns the bytes of the records of an opened keyspace. Every caller that may enter the keyspace may know them.</summary>
     /// <exception cref="StoreException">The bucket did not answer in time; transient.</exception>
     public static async ValueTask<long> MeasureAsync(IStoreService opened, CancellationToken cancellationToken) =>
-        (await opened.GetUsageAsync(cancellationToken)).Bytes;
+        (await opened.ExecuteAsync(new KeyspaceUsageRequest(), InternalPrincipal.Context, cancellationToken)).Bytes;
 
     /// <summary>Opens the keyspace for one request, and creates it if it is missing. Its revision is at least 1 afterwards.</summary>
     /// <param name="operation">The name of the request, for the audit log.</param>
@@ -90,12 +90,12 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
     {
         var opened = await OpenAsync(operation, context, cancellationToken);
         var own = context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) };
-        var status = await opened.GetStatusAsync();
+        var status = await opened.ExecuteAsync(new StatusRequest(), InternalPrincipal.Context, CancellationToken.None);
         if (status.Buckets[0].Leader is null)
         {
             // A sleeping bucket names no leader until a read wakes it. If the read fails, it really has none.
             await ReadRevisionAsync(opened, ReadConsistency.Linearizable, own with { Timeout = own.Timeout / 2 }, cancellationToken);
-            status = await opened.GetStatusAsync();
+            status = await opened.ExecuteAsync(new StatusRequest(), InternalPrincipal.Context, CancellationToken.None);
         }
 
         var addresses = await new FrontAddresses(store, protocol, name).ListAsync(own, cancellationToken);
@@ -180,7 +180,8 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
     {
         try
         {
-            await store.PutKeyspaceAsync(new KeyspaceWish(name) { Buckets = 1, Expected = Epoch.None, Policy = Policy }, CancellationToken.None);
+            var spec = new KeyspaceWish(name) { Buckets = 1, Expected = Epoch.None, Policy = Policy };
+            await store.ExecuteAsync(new PutKeyspaceRequest(spec), InternalPrincipal.Context, CancellationToken.None);
         }
         catch (StoreException refusal) when (refusal.Code is ErrorCode.PreconditionFailed or ErrorCode.OutcomeUnknown)
         {

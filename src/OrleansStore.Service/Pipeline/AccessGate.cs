@@ -7,7 +7,7 @@ namespace OrleansStore.Service.Pipeline;
 
 /// <summary>Decides whether the requests to one keyspace are served, and reports those that are not.</summary>
 /// <remarks>An allowed request completes synchronously. Safe for concurrent use.</remarks>
-internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
+internal sealed class AccessGate(KeyspaceRouter router)
 {
     // A refusal by a current table is probably right, so it waits only briefly for a newer one.
     private static readonly TimeSpan RefusalWait = TimeSpan.FromSeconds(1);
@@ -21,7 +21,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     /// <returns>The context, with the time that is left.</returns>
     /// <exception cref="StoreException">The request is refused.</exception>
     public ValueTask<RequestContext> EnterAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken) =>
-        Control.ModeFor(context.Principal) == AccessMode.On && Decide(request, context, isEntry: true, consulted: null) is { } denial
+        Control.ModeFor(context.Principal) == AccessMode.On && Decide(request, context, isEntry: true) is { } denial
             ? SettleAsync(request, context, denial, isEntry: true, cancellationToken)
             : new(context);
 
@@ -30,7 +30,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     /// <exception cref="StoreException">The request is refused.</exception>
     public ValueTask<RequestContext> AuthorizeAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken)
     {
-        var allowed = Decide(request, context, isEntry: false, policy, out var leases) is { } denial
+        var allowed = Decide(request, context, isEntry: false, out var leases) is { } denial
             ? SettleAsync(request, context, denial, isEntry: false, cancellationToken)
             : new(context);
         return leases is null ? allowed : CheckLeasesAsync(request, allowed, leases, cancellationToken);
@@ -44,15 +44,15 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
             return true;
         }
 
-        var decision = new AccessDecision(Control, principal, policy: null);
+        var decision = new AccessDecision(Control, principal);
         var check = new AccessCheck(ref decision, router.CheckedKeyspace);
         check.Identify();
         check.Enter(keyspace);
         return decision.Conclude() is null;
     }
 
-    /// <summary>Checks a request by the table at hand, without reporting anything or consulting the policy.</summary>
-    public Denial? FindDenial(GuardedRequest request, in RequestContext context) => Decide(request, context, isEntry: false, consulted: null);
+    /// <summary>Checks a request by the table at hand, without reporting anything.</summary>
+    public Denial? FindDenial(GuardedRequest request, in RequestContext context) => Decide(request, context, isEntry: false);
 
     /// <summary>Refreshes the table if that may lift a denial, and returns the denial that remains.</summary>
     public ValueTask<Denial?> ConfirmAsync(GuardedRequest request, RequestContext context, Denial denial, CancellationToken cancellationToken) =>
@@ -81,10 +81,9 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
         return context;
     }
 
-    private Denial? Decide(GuardedRequest request, in RequestContext context, bool isEntry, IAccessPolicy? consulted) =>
-        Decide(request, context, isEntry, consulted, out _);
+    private Denial? Decide(GuardedRequest request, in RequestContext context, bool isEntry) => Decide(request, context, isEntry, out _);
 
-    private Denial? Decide(GuardedRequest request, in RequestContext context, bool isEntry, IAccessPolicy? consulted, out List<(LeaseId, bool)>? leases)
+    private Denial? Decide(GuardedRequest request, in RequestContext context, bool isEntry, out List<(LeaseId, bool)>? leases)
     {
         leases = null;
         if (context.Principal is InternalPrincipal)
@@ -92,7 +91,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
             return null;
         }
 
-        var decision = new AccessDecision(Control, context.Principal, consulted) { UsesFrontRecords = context.UsesFrontRecords };
+        var decision = new AccessDecision(Control, context.Principal) { UsesFrontRecords = context.UsesFrontRecords };
         var check = new AccessCheck(ref decision, router.CheckedKeyspace);
         if (isEntry)
         {
@@ -148,7 +147,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
             }
         }
 
-        return Decide(request, context, isEntry, consulted: null);
+        return Decide(request, context, isEntry);
     }
 
     /// <summary>Returns how long a denial waits for a newer table. Another datacenter may have granted the right a moment ago.</summary>

@@ -10,19 +10,19 @@ namespace OrleansStore.Service.Pipeline;
 
 /// <summary>The one way into a keyspace. Every request is authenticated, validated, authorized, admitted, metered and routed, in that order.</summary>
 /// <remarks>Safe for concurrent use.</remarks>
-internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy policy)
+internal sealed class RequestPipeline(KeyspaceRouter router)
 {
     // The rest of the timeout lets a refusal reach the caller.
     private const double ValidationShare = 0.8;
 
-    public AccessGate Gate { get; } = new(router, policy);
+    public AccessGate Gate { get; } = new(router);
 
-    /// <inheritdoc cref="IRequestExecutor.ExecuteAsync"/>
+    /// <inheritdoc cref="IStoreService.ExecuteAsync"/>
     public ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>
         StartSpan(request, context) is { } span ? TraceAsync(request, span, context, cancellationToken) : RunAsync(request, context, cancellationToken);
 
     /// <summary>Opens a watch. The watch hub admits and meters it, because it knows when watches end.</summary>
-    public IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken)
+    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
         return new GuardedWatch(router, Gate, RevisionToken.Resolve(request), context).Open(cancellationToken);

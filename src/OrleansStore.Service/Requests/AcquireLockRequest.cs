@@ -61,7 +61,7 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
     public override void RequireAccess(AccessCheck access)
     {
         access.OwnId(identity.Id);
-        access.Lock(StoreAction.Write, name);
+        access.Lock(name);
     }
 
     public override async ValueTask<CoordinationReply<LockToken>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)

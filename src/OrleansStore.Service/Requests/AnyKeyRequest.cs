@@ -25,7 +25,6 @@ internal sealed class AnyKeyRequest(KeyRange range, TimeProvider time) : Composi
         access.At(Consistency).InKeyspace();
         if (!IsPublic)
         {
-            access.Consult(AccessScope.Records, StoreAction.Scan, NamespaceId.Default, range.CommonPrefix, new(NamespaceId.Default, range.Start, range.End));
             _rights = access.Limits;
         }
     }

@@ -54,7 +54,6 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
             access.FileRecords();
         }
 
-        access.Consult(AccessScope.Records, deletion.IsDryRun ? StoreAction.Scan : StoreAction.DeleteRange, deletion.Namespace, deletion.Prefix);
         access.Range(KeyRights.Write, deletion.Prefix);
         foreach (var (router, name) in _locks)
         {

@@ -12,11 +12,7 @@ internal sealed class EndpointsRequest : DataRequest<StoreEndpoints>
 
     public override bool UsesRecords => false;
 
-    public override void RequireAccess(AccessCheck access)
-    {
-        access.Consult(AccessScope.Records, StoreAction.Scan, NamespaceId.System, EndpointRegistry.KeyPrefix);
-        access.Client();
-    }
+    public override void RequireAccess(AccessCheck access) => access.Client();
 
     public override ValueTask<StoreEndpoints> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         router.Endpoints.ListAsync(context, cancellationToken);

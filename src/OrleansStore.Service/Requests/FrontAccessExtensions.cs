@@ -4,7 +4,7 @@ using OrleansStore.Service.Pipeline;
 
 namespace OrleansStore.Service.Requests;
 
-/// <summary>The checks that a front makes before it has a request. They allow everything for a service that an application implemented.</summary>
+/// <summary>The checks that a front makes before it has a request.</summary>
 /// <remarks>
 /// Each takes the name of the operation for the audit log. A refusal is reported there, and thrown as a <see cref="StoreException"/>. They do not replace the
 /// check of the request itself.
@@ -18,20 +18,20 @@ internal static class FrontAccessExtensions
     /// </summary>
     public static ValueTask RequireEntryAsync(
         this IStoreService store, string operation, string? keyspace, RequestContext context, CancellationToken cancellationToken) =>
-        GateOf(store) is not { } gate || gate.MayEnter(keyspace ??= Keyspace.DefaultName, context.Principal)
+        store.Gate is not { } gate || gate.MayEnter(keyspace ??= Keyspace.DefaultName, context.Principal)
             ? default
             : EnterAsync(gate, new EntryCheck(operation, keyspace), context, cancellationToken);
 
     /// <summary>Whether the caller may see monitoring data. Nothing is reported.</summary>
     public static bool MayMonitor(this IStoreService store, ClaimsPrincipal principal) =>
-        GateOf(store)?.FindDenial(Monitoring, new RequestContext(TimeSpan.Zero, principal)) is not { IsEnforced: true };
+        store.Gate?.FindDenial(Monitoring, new RequestContext(TimeSpan.Zero, principal)) is not { IsEnforced: true };
 
     /// <summary>Requires the right <c>monitor</c> for data that the front serves itself.</summary>
     public static async ValueTask RequireMonitorAsync(this IStoreService store, string operation, RequestContext context, CancellationToken cancellationToken)
     {
         var check = new FrontCheck(operation, static access => access.Monitor());
         await RequireAsync(store, check, context, cancellationToken);
-        GateOf(store)?.Audit.ReportUse(check, context);
+        store.Gate?.Audit.ReportUse(check, context);
     }
 
     /// <summary>Requires a credential with the right <c>admin</c>, in every mode.</summary>
@@ -61,14 +61,12 @@ internal static class FrontAccessExtensions
         return parts;
     }
 
-    private static AccessGate? GateOf(IStoreService store) => (store as IRequestExecutor)?.Gate;
-
     private static async ValueTask EnterAsync(AccessGate gate, EntryCheck check, RequestContext context, CancellationToken cancellationToken) =>
         await gate.EnterAsync(check, context, cancellationToken);
 
     private static async ValueTask RequireAsync(IStoreService store, FrontCheck check, RequestContext context, CancellationToken cancellationToken)
     {
-        if (GateOf(store) is { } gate)
+        if (store.Gate is { } gate)
         {
             await gate.AuthorizeAsync(check, context, cancellationToken);
         }

@@ -4,7 +4,13 @@ using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Requests;
 
-/// <summary>Determines the outcome of a write, and makes it final. The parameters are those of <see cref="IStoreService.GetOutcomeAsync"/>.</summary>
+/// <summary>Determines the outcome of a write, and makes it final.</summary>
+/// <param name="key">A key of the write.</param>
+/// <param name="requestId">The id that its answer, or the error, named.</param>
+/// <param name="firstSent">
+/// The time of the first attempt of a write with a caller-supplied id; null if it is unknown. Without it, an id that the bucket does not remember yields
+/// <see cref="OutcomeStatus.Expired"/> once the bucket has forgotten any id. Session ids do not need it.
+/// </param>
 internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallTime? firstSent) : DataRequest<StoreReply<OutcomeResult>>
 {
     public StoreKey Key => key;

@@ -34,7 +34,7 @@ internal sealed class GrantLocalLeaseRequest(LocalLease terms) : CompositeReques
     {
         var (lease, write) = GrantFor(access.Principal);
         access.GrantLeases();
-        access.Lease(StoreAction.Write, lease);
+        access.Lease(lease);
         foreach (var guard in Guards.Where(static guard => guard.Key.Namespace == NamespaceId.Default))
         {
             access.Record(StoreAction.Read, guard.Key);

@@ -30,6 +30,10 @@ internal sealed class KeyspaceUsageRequest : StoreRequest<KeyspaceUsage>
 }
 
 /// <summary>Creates or changes a keyspace.</summary>
+/// <remarks>
+/// Nothing was changed after <see cref="ErrorCode.BadRequest"/>, <see cref="ErrorCode.KeyspaceDiffers"/>, <see cref="ErrorCode.KeyspaceDeleting"/> and
+/// <see cref="ErrorCode.PreconditionFailed"/>. <see cref="ErrorCode.OutcomeUnknown"/> means that too few datacenters responded.
+/// </remarks>
 internal sealed class PutKeyspaceRequest(KeyspaceWish spec) : StoreRequest<KeyspaceStatus>
 {
     public KeyspaceWish Spec { get; } = spec ?? throw new ArgumentNullException(nameof(spec));
@@ -85,11 +89,7 @@ internal sealed class AdvanceRevisionsRequest(int firstBucket) : StoreRequest<(R
 
     public override string ChangeDescription => $"advance the revisions from bucket {firstBucket}";
 
-    public override void RequireAccess(AccessCheck access)
-    {
-        access.Operate();
-        access.Consult(AccessScope.Records, StoreAction.Write, NamespaceId.Default, key: default);
-    }
+    public override void RequireAccess(AccessCheck access) => access.Operate();
 
     public override ValueTask<(Revision Lowest, int? Next)> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         new RevisionAdvancer(router.BucketWriter, router.Status, router.Time).AdvanceAsync(router.Routes, firstBucket, cancellationToken);

@@ -22,8 +22,8 @@ internal sealed class GrantLeaseRequest(TimeSpan timeToLive, RequestIdentity ide
     {
         access.OwnId(identity.Id);
         access.GrantLeases();
-        access.Lease(StoreAction.Read, IdFor(access.Principal));
-        access.Lease(StoreAction.Write, IdFor(access.Principal));
+        access.Lease(IdFor(access.Principal));
+        access.Lease(IdFor(access.Principal));
     }
 
     public override async ValueTask<CoordinationReply<LeaseId>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
@@ -43,14 +43,15 @@ internal sealed class KeepLeaseRequest(LeaseId lease) : CompositeRequest<Coordin
 {
     public override string AuditName => "keep-lease";
 
-    public override void RequireAccess(AccessCheck access) => access.Lease(StoreAction.Read, lease);
+    public override void RequireAccess(AccessCheck access) => access.Lease(lease);
 
     public override ValueTask<CoordinationReply<TimeSpan>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken) =>
         CoordinationSteps.ReadAsync(
             store, lease.KeepAliveKey, static record => LeaseState.TimeToLiveOf(record.Value.Span), CoordinationStatus.NotFound, context, cancellationToken);
 }
 
-/// <summary>Keeps many leases alive. The result is that of <see cref="IStoreService.KeepLeasesAsync"/>.</summary>
+/// <summary>Keeps many leases alive. It sends one request to each bucket that owns any of them.</summary>
+/// <remarks>The result is the renewed time to live of each lease: zero if the lease has ended, and null if its bucket did not respond.</remarks>
 internal sealed class KeepLeasesRequest(ImmutableArray<LeaseId> leases) : DataRequest<ImmutableArray<TimeSpan?>>
 {
     public ImmutableArray<LeaseId> Leases => leases;
@@ -69,7 +70,7 @@ internal sealed class KeepLeasesRequest(ImmutableArray<LeaseId> leases) : DataRe
     {
         foreach (var lease in leases)
         {
-            access.Lease(StoreAction.Read, lease);
+            access.Lease(lease);
         }
     }
 
@@ -90,7 +91,7 @@ internal sealed class GetLeaseRequest(LeaseId lease) : CompositeRequest<Coordina
 
     public override void RequireAccess(AccessCheck access)
     {
-        access.Lease(StoreAction.Read, lease);
+        access.Lease(lease);
         _limits = access.Limits;
     }
 
@@ -136,7 +137,7 @@ internal sealed class ListLeasesRequest(ReadOnlyMemory<byte> position, int limit
 
     public override void RequireAccess(AccessCheck access)
     {
-        access.ListLeases();
+        access.GrantLeases();
         _limits = access.Limits;
     }
 

@@ -8,7 +8,7 @@ internal sealed class KeepLockRequest(LockToken token) : CompositeRequest<Coordi
 {
     public override string AuditName => "keep-lock";
 
-    public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Read, token.Name);
+    public override void RequireAccess(AccessCheck access) => access.Lock(token.Name);
 
     public override async ValueTask<CoordinationReply<TimeSpan>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
     {
@@ -27,7 +27,7 @@ internal sealed class GetLockRequest(StoreKey name) : CompositeRequest<Coordinat
 
     public override void RequireAccess(AccessCheck access)
     {
-        access.Lock(StoreAction.Read, name);
+        access.Lock(name);
         _limits = access.Limits;
     }
 
@@ -53,7 +53,7 @@ internal sealed class ReleaseLockRequest(LockToken token, RequestIdentity identi
     public override void RequireAccess(AccessCheck access)
     {
         access.OwnId(identity.Id);
-        access.Lock(StoreAction.Write, token.Name);
+        access.Lock(token.Name);
     }
 
     public override ValueTask<CoordinationReply<bool>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken) =>
@@ -74,8 +74,7 @@ internal sealed class BreakLockRequest(StoreKey name, Revision? fence, RequestId
     public override void RequireAccess(AccessCheck access)
     {
         access.OwnId(identity.Id);
-        access.Lock(StoreAction.Read, name);
-        access.Lock(StoreAction.Write, name);
+        access.Lock(name);
         access.Key(KeyRights.Write, name);
     }
 
@@ -128,7 +127,7 @@ internal sealed class ListLocksRequest(ReadOnlyMemory<byte> prefix, ReadOnlyMemo
 
         var (names, next) = CoordinationListing.SelectLocks(page.Records, page.Next?.ToArray(), prefix, limit);
         var replies = new CoordinationReply<LockState>[names.Count];
-        await store.GetFanOut().ForEachAsync(names.Count, async index =>
+        await store.FanOut.ForEachAsync(names.Count, async index =>
             replies[index] = await new GetLockRequest(names[index]).RunAsync(store, context.After(time.GetElapsedTime(started)), cancellationToken));
         if (Array.Find(replies, static reply => reply.Status == CoordinationStatus.Failed) is { Read: { } failure })
         {

@@ -61,27 +61,27 @@ public interface IStoreStatusSource
     /// <returns>A lookup by bucket. It returns null if the datacenter has no replica of the bucket, or the process that may host it does not respond.</returns>
     ValueTask<Func<BucketId, LocalReplicaStatus?>> FindReplicasAsync();
 
-    /// <summary>As <see cref="IStoreService.GetVersionAsync"/>.</summary>
+    /// <summary>As <see cref="Requests.VersionRequest"/>.</summary>
     ValueTask<StoreVersion> GetVersionAsync() => throw new StoreException(ErrorCode.Unavailable, "This engine does not report its version.");
 
-    /// <summary>As <see cref="IStoreService.FinalizeUpgradeAsync"/>.</summary>
+    /// <summary>As <see cref="Requests.FinalizeUpgradeRequest"/>.</summary>
     ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) => GetVersionAsync();
 
-    /// <summary>As <see cref="IStoreService.GetTopologyAsync"/>.</summary>
+    /// <summary>As <see cref="Requests.TopologyRequest"/>.</summary>
     ValueTask<TopologyStatus> GetTopologyAsync() => throw new StoreException(ErrorCode.Unavailable, "This engine does not report its topology.");
 
-    /// <summary>As <see cref="IStoreService.ChangeDatacenterAsync"/>.</summary>
+    /// <summary>As <see cref="Requests.ChangeDatacenterRequest"/>.</summary>
     ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken) => GetTopologyAsync();
 
     /// <summary>Queries the datacenters for the latest topology epoch. It covers every topology change that was acknowledged before the call.</summary>
     /// <exception cref="StoreException">Too few have answered to know; transient.</exception>
     ValueTask<Epoch> FindLatestEpochAsync() => new(Epoch.None);
 
-    /// <summary>As <see cref="IStoreService.PutKeyspaceAsync"/>.</summary>
+    /// <summary>As <see cref="Requests.PutKeyspaceRequest"/>.</summary>
     ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken) =>
         throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
 
-    /// <summary>As <see cref="IStoreService.DeleteKeyspaceAsync"/>.</summary>
+    /// <summary>As <see cref="Requests.DeleteKeyspaceRequest"/>.</summary>
     ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) =>
         throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
 
@@ -89,7 +89,7 @@ public interface IStoreStatusSource
     internal ValueTask DeleteKeyspaceAsync(string name, bool destroysLockedFiles, CancellationToken cancellationToken) =>
         DeleteKeyspaceAsync(name, cancellationToken);
 
-    /// <summary>Finds out whether this datacenter may be stopped now, as <see cref="IStoreService.AdviseStopAsync"/>.</summary>
+    /// <summary>Finds out whether this datacenter may be stopped now, as <see cref="Requests.StopAdviceRequest"/>.</summary>
     ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This engine gives no stop advice."));
 
     /// <summary>As <see cref="IStoreService.PrepareToStop"/>.</summary>

@@ -6,6 +6,8 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http;
 using OrleansStore.Service;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Cli.Tests.Verify;
@@ -17,7 +19,7 @@ namespace OrleansStore.Cli.Tests.Verify;
 /// <param name="real">
 /// The correct store, or null for one in memory. That one never expires locks and leases, so it supports them only if that is the lie.
 /// </param>
-internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue, IStoreService? real = null) : IStoreService
+internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue, IStoreService? real = null) : FakeStore
 {
     private readonly IStoreService _store = real ?? new MemoryStore();
     private readonly ConcurrentDictionary<StoreKey, StoreReply<ReadResult>> _earlier = new();
@@ -28,10 +30,6 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
 
     /// <summary>Raised at each write once there have been enough writes and lies for a verdict.</summary>
     public event Action? Exercised;
-
-    public string Datacenter => _store.Datacenter;
-
-    public string? NotReadyReason => _store.NotReadyReason;
 
     /// <summary>Called at each write.</summary>
     public Action OnWrite { get; init; } = static () => { };
@@ -76,7 +74,17 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
         return web;
     }
 
-    public async ValueTask<StoreReply<WriteResult>> WriteAsync(
+    protected override Task AnswerAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken) => request switch
+    {
+        CommitRequest write => WriteAsync(write.Transaction, write.Identity, context, cancellationToken),
+        GetRequest get => ReadAsync(get.Key, get.Consistency, context, cancellationToken),
+        ScanPageRequest page => _store.ExecuteAsync(page, context, cancellationToken).AsTask(),
+        GetOutcomeRequest outcome => _store.ExecuteAsync(outcome, context, cancellationToken).AsTask(),
+        StatusRequest => GetStatusAsync(),
+        _ => base.AnswerAsync(request, context, cancellationToken),
+    };
+
+    private async Task<StoreReply<WriteResult>> WriteAsync(
         Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
     {
         if (Interlocked.Increment(ref _writes) >= 200 && Told >= RequiredLies)
@@ -116,7 +124,7 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
         return await _store.WriteAsync(transaction, id, context, cancellationToken);
     }
 
-    public async ValueTask<StoreReply<ReadResult>> ReadAsync(
+    private async Task<StoreReply<ReadResult>> ReadAsync(
         StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
     {
         if (real is null && lie != Lie.EndlessLease && key.Namespace == NamespaceId.System)
@@ -142,14 +150,7 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
         return reply;
     }
 
-    public ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken) =>
-        _store.ScanAsync(request, context, cancellationToken);
-
-    public ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
-        StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken) =>
-        _store.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
-
-    public async ValueTask<StoreStatus> GetStatusAsync()
+    private async Task<StoreStatus> GetStatusAsync()
     {
         var status = await _store.GetStatusAsync();
         return lie == Lie.StoppedReplica && Volatile.Read(ref _writes) > 0

@@ -139,7 +139,7 @@ public sealed class AccessTableTests : IDisposable
         Assert.Null(AccessOf(2).TableAge);
     }
 
-    private AccessControl AccessOf(int number) => _store[number].Store.FindAccessControl()!;
+    private AccessControl AccessOf(int number) => _store[number].Store.Access!;
 
     private T Commit<T>(int number, Func<AccessTable, TableChange<T>> plan) =>
         _store.Run(number, (_, _) => TableWriter.CommitAsync(AccessOf(number), plan, Timeout, default));

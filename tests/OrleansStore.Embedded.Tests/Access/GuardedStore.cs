@@ -44,7 +44,7 @@ internal sealed class GuardedStore : IAuditLog, IRootTokenSource, IDisposable
 
     public static GetRequest Get(string key, ReadConsistency consistency = ReadConsistency.Linearizable) => new(Key(key), consistency);
 
-    public AccessControl AccessOf(int number) => Datacenters[number].Store.FindAccessControl()!;
+    public AccessControl AccessOf(int number) => Datacenters[number].Store.Access!;
 
     public void SetMode(AccessMode mode)
     {

@@ -95,7 +95,7 @@ public sealed class ProtectionTests : IDisposable
         using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2 });
         using var credentials = Write(_authority.Sign("dc1")).Load("dc1")!;
         credentials.ReportTo(store[1].Store);
-        var (inventory, now) = (store[1].Store.FindAccessControl()!.Certificates, TimeProvider.System.GetUtcNow());
+        var (inventory, now) = (store[1].Store.Access!.Certificates, TimeProvider.System.GetUtcNow());
         Assert.Equal(ReadinessCodes.CertificateExpiring, Assert.Single(inventory.ListWarnings(AccessMode.Off, now.AddDays(2))).Code);
 
         inventory.Http = inventory.Peer;

@@ -276,7 +276,7 @@ public sealed class RangeRightsTests : IDisposable
     public void AllowedGetAndPut_AllocateNothingForTheirChecks()
     {
         var store = _store.Datacenters[1].Store;
-        var (gate, context, get, put) = (((IRequestExecutor)store).Gate!, new RequestContext(GuardedStore.Timeout, _app), Get("app/1"), Put("app/1"));
+        var (gate, context, get, put) = (store.Gate!, new RequestContext(GuardedStore.Timeout, _app), Get("app/1"), Put("app/1"));
 
         // Executing the put plans it, which its check needs.
         _store.Execute(_app, put);

@@ -145,12 +145,12 @@ public sealed class StoredModeTests : IDisposable
     {
         using var store = new VirtualCluster(new() { Datacenters = 2, BucketCount = 2, Spares = 1 });
         var added = store.Run(1, static (each, _) => each.ChangeDatacenterAsync(new DatacenterChange(DatacenterChangeKind.Add, "dc3"), default));
-        store.Run(1, static (each, _) => each.FindAccessControl()!.Options.Modes!.SetAsync(AccessMode.On, default));
+        store.Run(1, static (each, _) => each.Access!.Options.Modes!.SetAsync(AccessMode.On, default));
 
         store.Join(3, added.Join!);
         store.World.RunUntil(() => store.Find(3) is { Uplink.IsJoining: true }, TimeSpan.FromSeconds(10));
 
-        Assert.Equal(AccessMode.On, store[3].Store.FindAccessControl()!.Mode);
+        Assert.Equal(AccessMode.On, store[3].Store.Access!.Mode);
         store.AwaitReady();
     }
 
@@ -217,7 +217,7 @@ public sealed class StoredModeTests : IDisposable
         store.Upgrade(1, ProgramRelease.Current);
         store.AwaitReady();
         var refusal = store.Run(1, static async (each, _) => await Assert.ThrowsAsync<StoreException>(
-            () => each.FindAccessControl()!.Options.Modes!.SetAsync(AccessMode.Audit, default).AsTask()));
+            () => each.Access!.Options.Modes!.SetAsync(AccessMode.Audit, default).AsTask()));
         Assert.Equal(ErrorCode.NotUpgraded, refusal.Code);
 
         store.Configure(own => own with { Access = new() { Mode = AccessMode.Audit } });

@@ -130,7 +130,7 @@ public sealed class HeldResourceTests
     public void Roles_EndAtTheirShareOfTheMemory_UntilOneIsDeleted()
     {
         using var store = StartWithLittleMemory();
-        var access = store[1].Store.FindAccessControl()!;
+        var access = store[1].Store.Access!;
         var rules = Enumerable.Range(0, 100).Select(static number => AccessRule.Of(new string('p', 1000), KeyRights.Write, $"k{number}")).ToList();
 
         var refusal = Assert.Throws<StoreException>(() => Enumerable.Range(0, 100).ToList().ForEach(AddRole));

@@ -23,7 +23,7 @@ internal sealed class StaleRouter : IBucketClient, ITopologySource, IDisposable
         Cluster = new VirtualCluster(new() { Datacenters = datacenters, BucketCount = 2 });
         var real = ((StoreRouter)Cluster[1].Store).DefaultKeyspace;
         (_silo, _topologies) = (real.Environment.Client, [real.Map.Topology]);
-        _router = new StoreRouter(this, this, new AllowAllAuthorizer(), real.Status, real.Time, new SplitMix64(7), new RouterOptions());
+        _router = new StoreRouter(this, this, real.Status, real.Time, new SplitMix64(7), new RouterOptions());
     }
 
     public VirtualCluster Cluster { get; }

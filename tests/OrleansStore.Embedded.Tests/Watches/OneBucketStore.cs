@@ -42,7 +42,7 @@ internal sealed class OneBucketStore : IDisposable
         List<WatchEvent> events = [];
         var running = Start(datacenter, async (store, context) =>
         {
-            await foreach (var next in store.StreamAsync(request, context, CancellationToken.None))
+            await foreach (var next in store.WatchAsync(request, context, CancellationToken.None))
             {
                 events.Add(next);
             }

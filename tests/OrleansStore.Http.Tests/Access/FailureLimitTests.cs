@@ -41,7 +41,7 @@ public sealed class FailureLimitTests(AccessFixture store) : IClassFixture<Acces
         {
             await using var host = await TestHost.StartAsync(open.Store, new() { MaxAuthenticationFailures = 1 }, time: new FakeTimeProvider());
             await LimitAsync(host);
-            var (access, token) = (open.Store.FindAccessControl()!, AccessTokens.Create());
+            var (access, token) = (open.Store.Access!, AccessTokens.Create());
             await open.AdministerAsync("PUT", "/v1/access/users/late");
             var credential = new StoredCredential(
                 new("0000000000000001", "late", CredentialKind.Token), (await access.GetCurrentTableAsync(default)).FindUser("late")!.Id, TokenHash.Of(token));
@@ -61,7 +61,7 @@ public sealed class FailureLimitTests(AccessFixture store) : IClassFixture<Acces
     [Fact]
     public async Task UnknownToken_IsRefusedWithoutWaiting_ForALimitedAddress()
     {
-        var users = store.Store.FindAccessControl()!.Authenticator;
+        var users = store.Store.Access!.Authenticator;
 
         var caller = users.AuthenticateTokenAsync(AccessTokens.Create(), TableLookup.NoWait, CancellationToken.None);
 

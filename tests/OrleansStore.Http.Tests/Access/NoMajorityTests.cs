@@ -1,4 +1,3 @@
-using System.Reflection;
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Tests.Support;
 using OrleansStore.Service;
@@ -30,8 +29,7 @@ public sealed class NoMajorityTests(AccessFixture store) : IClassFixture<AccessF
     public async Task UnverifiedTokens_DoNotLimitTheirAddress()
     {
         using var access = Create(new UnreachableRecords());
-        var service = DispatchProxy.Create<IExecutingStore, OtherAccess>();
-        (((OtherAccess)service).Store, ((OtherAccess)service).Access) = (store.Store, access);
+        var service = new OtherAccess(store.Store, access);
         await using var host = await TestHost.StartAsync(service, new() { MaxAuthenticationFailures = 2 }, time: new FakeTimeProvider());
         for (var i = 0; i < 4; i++)
         {
@@ -48,19 +46,15 @@ public sealed class NoMajorityTests(AccessFixture store) : IClassFixture<AccessF
         return access;
     }
 
-    internal interface IExecutingStore : IStoreService, IRequestExecutor;
-
-    /// <summary>Passes all calls to a real store, but authenticates with another table.</summary>
-    [System.Diagnostics.CodeAnalysis.SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from this class.")]
-    internal class OtherAccess : DispatchProxy
+    /// <summary>Passes all requests to a real store, but authenticates with another table.</summary>
+    private sealed class OtherAccess(IStoreService real, AccessControl access) : FakeStore
     {
-        public IStoreService Store { get; set; } = null!;
+        public override AccessControl Access => access;
 
-        public AccessControl Access { get; set; } = null!;
+        public override AccessGate? Gate => real.Gate;
 
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => targetMethod!.ReturnType == typeof(AccessControl)
-            ? Access
-            : targetMethod.Invoke(Store, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
+        public override ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>
+            real.ExecuteAsync(request, context, cancellationToken);
     }
 
     private sealed class UnreachableRecords : IAccessRecordStore

@@ -1,20 +1,16 @@
 using OrleansStore.Service;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Http.Tests.Support;
 
 /// <summary>A store that answers as a test says.</summary>
-internal sealed class ScriptedStore : IStoreService
+internal sealed class ScriptedStore : FakeStore
 {
     public static readonly RequestId Id = RequestId.ForSession(SessionId.Create(new WallTime(1000), 0, 1), 5);
 
     private readonly MemoryStore _rest = new();
-
-    public string Datacenter { get; init; } = "dc1";
-
-    public string? NotReadyReason { get; set; }
-
-    public string? Shortage { get; set; }
 
     public Func<Transaction, RequestIdentity, RequestContext, CancellationToken, Task<WriteResult>>? Write { get; set; }
 
@@ -26,22 +22,19 @@ internal sealed class ScriptedStore : IStoreService
 
     public Func<StoreStatus>? Status { get; set; }
 
-    public async ValueTask<StoreReply<WriteResult>> WriteAsync(
-        Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken) =>
-        Write is null ? await _rest.WriteAsync(transaction, callersId, context, cancellationToken)
-        : new(new BucketId(2), Id, await Write(transaction, callersId, context, cancellationToken));
+    protected override Task AnswerAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken) => request switch
+    {
+        CommitRequest write => Write is null
+            ? _rest.ExecuteAsync(write, context, cancellationToken).AsTask()
+            : ReplyAsync(Write(write.Transaction, write.Identity, context, cancellationToken)),
+        GetRequest get => Read is null ? _rest.ExecuteAsync(get, context, cancellationToken).AsTask() : ReplyAsync(Read(context, cancellationToken)),
+        ScanPageRequest page => Scan is null ? _rest.ExecuteAsync(page, context, cancellationToken).AsTask() : Task.FromResult(Scan(page.Begin())),
+        GetOutcomeRequest outcome => Outcome is null
+            ? _rest.ExecuteAsync(outcome, context, cancellationToken).AsTask()
+            : Task.FromResult(new StoreReply<OutcomeResult>(new BucketId(2), outcome.RequestId, Outcome(outcome.FirstSent))),
+        StatusRequest => Status is null ? _rest.GetStatusAsync().AsTask() : Task.FromResult(Status()),
+        _ => base.AnswerAsync(request, context, cancellationToken),
+    };
 
-    public async ValueTask<StoreReply<ReadResult>> ReadAsync(
-        StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken) =>
-        Read is null ? await _rest.ReadAsync(key, consistency, context, cancellationToken) : new(new BucketId(2), Id, await Read(context, cancellationToken));
-
-    public ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken) =>
-        Scan is null ? _rest.ScanAsync(request, context, cancellationToken) : new(Scan(request));
-
-    public ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
-        StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken) =>
-        Outcome is null ? _rest.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken)
-            : new(new StoreReply<OutcomeResult>(new BucketId(2), requestId, Outcome(firstSent)));
-
-    public ValueTask<StoreStatus> GetStatusAsync() => Status is null ? _rest.GetStatusAsync() : new(Status());
+    private static async Task<StoreReply<T>> ReplyAsync<T>(Task<T> result) => new(new BucketId(2), Id, await result);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Security.Claims;
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Requests.Access;
@@ -18,7 +19,7 @@ public sealed class PipelineTests
     private static readonly StoreKey Key = StoreKey.FromText("k");
     private static readonly LockToken Token = new(Key, new Revision(3), 5);
     private static readonly ClaimsPrincipal Alice = new(new ClaimsIdentity([new Claim(ClaimTypes.Name, "alice")], "Bearer"));
-    private static readonly RequestContext Context = new(TimeSpan.FromSeconds(5), Alice);
+    private static readonly StoreKey SystemKey = new(NamespaceId.System, "unknown"u8.ToArray());
 
     // A valid value for each type of parameter that the constructor of a request has.
     private static readonly object[] Arguments =
@@ -38,120 +39,45 @@ public sealed class PipelineTests
 
     [Theory]
     [MemberData(nameof(RequestTypes))]
-    public void EveryRequest_IsRefusedBeforeAnythingIsSent_WhenThePolicyDeniesIt(string type)
+    public void EveryRequest_IsRefusedBeforeAnythingIsSent_WhenItsCredentialIsInvalid(string type)
     {
-        var policy = new RecordingPolicy(allows: false);
-        using var fixture = new RouterFixture(authorizer: policy);
+        using var fixture = new RouterFixture(new RouterOptions { Access = new AccessOptions { Mode = AccessMode.On } });
 
-        var refusal = Assert.Throws<StoreException>(() => Execute(fixture, typeof(StoreRouter).Assembly.GetType(type)!));
+        var refusal = Assert.Throws<StoreException>(() => Execute(fixture, typeof(StoreRouter).Assembly.GetType(type)!, Caller.Rejected("It has expired.")));
 
-        Assert.Equal(ErrorCode.Forbidden, refusal.Code);
-        Assert.Same(Alice, Assert.Single(policy.Checks).Principal);
-        Assert.Empty(fixture.Copies);
-    }
-
-    [Theory]
-    [InlineData(nameof(StatusRequest), "Store Read")]
-    [InlineData(nameof(FinalizeUpgradeRequest), "Store Write")]
-    [InlineData(nameof(ChangeDatacenterRequest), "Store Write")]
-    [InlineData(nameof(PutKeyspaceRequest), "Store Write")]
-    [InlineData(nameof(DeleteKeyspaceRequest), "Store Write")]
-    [InlineData(nameof(BucketStatusRequest), "Store Read")]
-    [InlineData(nameof(BucketSnapshotRequest), "Store Write")]
-    [InlineData(nameof(BucketTransferRequest), "Store Write")]
-    [InlineData(nameof(AcquireLockRequest), "Lock Write")]
-    [InlineData(nameof(ReleaseLockRequest), "Lock Write")]
-    [InlineData(nameof(RevokeLeaseRequest), "Lease Write")]
-    public void Request_DeclaresTheAccessOfItsKind(string type, string expected)
-    {
-        var policy = new RecordingPolicy(allows: false);
-        using var fixture = new RouterFixture(authorizer: policy);
-
-        Assert.Throws<StoreException>(() => Execute(fixture, typeof(StoreRouter).Assembly.GetTypes().Single(each => each.Name == type)));
-
-        Assert.Equal(expected, $"{policy.Checks[0].Scope} {policy.Checks[0].Access.Action}");
-    }
-
-    [Fact]
-    public void RequestOfTheStoreItself_IsRefused_EvenIfThePolicyAllowsEverything()
-    {
-        using var fixture = new RouterFixture(authorizer: new RecordingPolicy(allows: true));
-
-        Assert.Equal(ErrorCode.Forbidden, Assert.Throws<StoreException>(() => Execute(fixture, typeof(BucketTimeRequest))).Code);
+        Assert.Equal(ErrorCode.Unauthenticated, refusal.Code);
         Assert.Empty(fixture.Copies);
     }
 
     [Fact]
-    public void LockRequest_IsAuthorizedOnceByItsName_AndNotAgainForItsSteps()
+    public void RequestOfTheStoreItself_IsRefusedInEveryMode_EvenWithTheIdentitiesOfTheStore()
     {
-        var policy = new RecordingPolicy(allows: true);
-        using var fixture = new RouterFixture(authorizer: policy);
+        using var fixture = new RouterFixture();
 
-        var reply = fixture.Time.Run(() => fixture.Router.ExecuteAsync(new ReleaseLockRequest(Token, default), Context, default).AsTask());
+        foreach (var caller in new[] { Alice, new ClaimsPrincipal(InternalPrincipal.Store) })
+        {
+            Assert.Equal(ErrorCode.Forbidden, Assert.Throws<StoreException>(() => Execute(fixture, typeof(BucketTimeRequest), caller)).Code);
+        }
 
-        Assert.Equal(CoordinationStatus.Ok, reply.Status);
-        Assert.Single(fixture.Copies);
-        Assert.Equal(Key.Bytes.ToArray(), Assert.Single(policy.Checks).Access.Key.ToArray());
-    }
-
-    [Fact]
-    public void InternalPrincipal_CannotBeImitatedWithItsIdentities()
-    {
-        using var fixture = new RouterFixture(authorizer: new RecordingPolicy(allows: false));
-        var copy = Context with { Principal = new ClaimsPrincipal(InternalPrincipal.Store) };
-
-        Assert.Equal("dc1", fixture.Status().Datacenter);
-        Assert.Throws<StoreException>(() => fixture.Time.Run(() => fixture.Router.ExecuteAsync(new StatusRequest(), copy, default).AsTask()));
+        Assert.Empty(fixture.Copies);
     }
 
     [Fact]
     public void InvalidRequest_IsRejectedBeforeItIsAuthorized()
     {
-        var policy = new RecordingPolicy(allows: false);
-        using var fixture = new RouterFixture(authorizer: policy);
+        using var fixture = new RouterFixture();
 
-        Assert.Throws<ArgumentException>(() => fixture.Read(default));
-
-        Assert.Empty(policy.Checks);
+        Assert.Throws<ArgumentOutOfRangeException>(() => fixture.Write(SystemKey, seconds: 0));
     }
 
     [Fact]
     public void RefusedRequest_TakesNoSlot()
     {
-        var policy = new RecordingPolicy(allows: false);
-        using var fixture = new RouterFixture(new RouterOptions { MaxInFlight = 1 }, authorizer: policy);
-        Assert.Throws<StoreException>(() => fixture.Write(Key));
+        using var fixture = new RouterFixture(new RouterOptions { MaxInFlight = 1 });
 
-        policy.IsAllowing = true;
+        Assert.Equal(ErrorCode.Forbidden, Assert.Throws<StoreException>(() => fixture.Write(SystemKey)).Code);
 
         Assert.Equal(WriteStatus.Applied, fixture.WriteStatusOf(Key));
-    }
-
-    [Fact]
-    public void Authorizer_SeesLocksAsSystemRecords_AndNoAdministration()
-    {
-        var authorizer = new DenyingAuthorizer();
-        using var fixture = new RouterFixture(authorizer: authorizer);
-
-        fixture.Time.Run(() => fixture.Router.ExecuteAsync(new StatusRequest(), Context, default).AsTask());
-        Assert.Throws<StoreException>(() => Execute(fixture, typeof(ReleaseLockRequest)));
-
-        var access = Assert.Single(authorizer.Checks);
-        Assert.Equal((StoreAction.Write, LockToken.KeyOf(Key)), (access.Action, new StoreKey(access.Namespace, access.Key)));
-    }
-
-    [Fact]
-    public void Authorizer_SeesTheBoundsAndTheCommonPrefixOfARange()
-    {
-        var authorizer = new DenyingAuthorizer();
-        using var fixture = new RouterFixture(authorizer: authorizer);
-        var range = new KeyRange(NamespaceId.Default, "{p}app/c"u8.ToArray(), "{p}app0"u8.ToArray());
-
-        Assert.Throws<StoreException>(() => Run(fixture, new ReadRangeRequest(range)));
-
-        var access = Assert.Single(authorizer.Checks);
-        Assert.Equal("{p}app/"u8.ToArray(), access.Key.ToArray());
-        Assert.Equal(range, access.Range);
     }
 
     private static bool IsRequest(Type type) => !type.IsAbstract && ResultTypeOf(type) is not null;
@@ -160,43 +86,17 @@ public sealed class PipelineTests
         : type.IsGenericType && type.GetGenericTypeDefinition() == typeof(StoreRequest<>) ? type.GenericTypeArguments[0]
         : ResultTypeOf(type.BaseType);
 
-    private static void Execute(RouterFixture fixture, Type type)
+    private static void Execute(RouterFixture fixture, Type type, ClaimsPrincipal caller)
     {
         var constructor = Assert.Single(type.GetConstructors());
         var request = constructor.Invoke([.. constructor.GetParameters().Select(ArgumentFor)]);
         typeof(PipelineTests).GetMethod(nameof(Run), BindingFlags.NonPublic | BindingFlags.Static)!.MakeGenericMethod(ResultTypeOf(type)!)
-            .Invoke(null, BindingFlags.DoNotWrapExceptions, binder: null, [fixture, request], culture: null);
+            .Invoke(null, BindingFlags.DoNotWrapExceptions, binder: null, [fixture, request, caller], culture: null);
     }
 
     private static object? ArgumentFor(ParameterInfo parameter) => Array.Find(Arguments, parameter.ParameterType.IsInstanceOfType)
         ?? (Nullable.GetUnderlyingType(parameter.ParameterType) is not null ? null : throw new InvalidOperationException($"Add a value for {parameter}."));
 
-    private static void Run<T>(RouterFixture fixture, StoreRequest<T> request) =>
-        fixture.Time.Run(() => fixture.Router.ExecuteAsync(request, Context, default).AsTask());
-
-    private sealed class RecordingPolicy(bool allows) : IAuthorizer, IAccessPolicy
-    {
-        public bool IsAllowing { get; set; } = allows;
-
-        public List<(ClaimsPrincipal Principal, AccessScope Scope, AccessRequest Access)> Checks { get; } = [];
-
-        public bool Allows(ClaimsPrincipal principal, AccessScope scope, in AccessRequest access)
-        {
-            Checks.Add((principal, scope, access));
-            return IsAllowing;
-        }
-
-        public bool IsAllowed(ClaimsPrincipal principal, in AccessRequest access) => throw new InvalidOperationException("The pipeline must use the policy.");
-    }
-
-    private sealed class DenyingAuthorizer : IAuthorizer
-    {
-        public List<AccessRequest> Checks { get; } = [];
-
-        public bool IsAllowed(ClaimsPrincipal principal, in AccessRequest access)
-        {
-            Checks.Add(access);
-            return false;
-        }
-    }
+    private static void Run<T>(RouterFixture fixture, StoreRequest<T> request, ClaimsPrincipal caller) =>
+        fixture.Time.Run(() => fixture.Router.ExecuteAsync(request, new RequestContext(TimeSpan.FromSeconds(5), caller), default).AsTask());
 }

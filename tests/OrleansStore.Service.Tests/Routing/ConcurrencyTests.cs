@@ -21,7 +21,7 @@ public sealed class ConcurrencyTests
         });
         var client = new YieldingClient();
         using var router = new StoreRouter(
-            client, new FixedTopologySource(topology), new AllowAllAuthorizer(), new NoStatus(), TimeProvider.System, new SplitMix64(1), new RouterOptions());
+            client, new FixedTopologySource(topology), new NoStatus(), TimeProvider.System, new SplitMix64(1), new RouterOptions());
         var context = new RequestContext(TimeSpan.FromSeconds(60), new ClaimsPrincipal());
         var workers = Enumerable.Range(0, 32).Select(async worker =>
         {

@@ -118,7 +118,7 @@ public sealed class DeletionTests
             {
                 _routers.Add(
                     new StoreRouter(
-                        _cluster.ClientOf(i), new FixedTopologySource(topology), new AllowAllAuthorizer(), new NoStatus(), Time, _random.Fork(),
+                        _cluster.ClientOf(i), new FixedTopologySource(topology), new NoStatus(), Time, _random.Fork(),
                         new RouterOptions()));
             }
         }

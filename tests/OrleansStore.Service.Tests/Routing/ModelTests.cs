@@ -85,7 +85,7 @@ public sealed class ModelTests
             for (var i = 1; i <= 3; i++)
             {
                 _routers.Add(new StoreRouter(
-                    _cluster.ClientOf(i), new FixedTopologySource(topology), new AllowAllAuthorizer(), new NoStatus(), _time, _random.Fork(), options));
+                    _cluster.ClientOf(i), new FixedTopologySource(topology), new NoStatus(), _time, _random.Fork(), options));
             }
         }
 

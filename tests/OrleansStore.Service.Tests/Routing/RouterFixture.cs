@@ -11,7 +11,7 @@ namespace OrleansStore.Service.Tests.Routing;
 /// <summary>A router of datacenter 1 of three, in virtual time, over scripted replicas.</summary>
 internal sealed class RouterFixture : IStoreStatusSource, IDisposable
 {
-    public RouterFixture(RouterOptions? options = null, int local = 1, int buckets = 64, IAuthorizer? authorizer = null, int datacenters = 3, int replicas = 3)
+    public RouterFixture(RouterOptions? options = null, int local = 1, int buckets = 64, int datacenters = 3, int replicas = 3)
     {
         Options = options ?? new RouterOptions();
         Topology = Placement.Topology.Create(new TopologyDraft
@@ -23,7 +23,7 @@ internal sealed class RouterFixture : IStoreStatusSource, IDisposable
         Map = PlacementMap.Create(Topology);
         Client = new ScriptedClient(Time, local);
         Source = new SettableTopology(Topology);
-        Router = new StoreRouter(Client, Source, authorizer ?? new AllowAllAuthorizer(), this, Time, new SplitMix64(1), Options);
+        Router = new StoreRouter(Client, Source, this, Time, new SplitMix64(1), Options);
     }
 
     public VirtualTime Time { get; } = new();

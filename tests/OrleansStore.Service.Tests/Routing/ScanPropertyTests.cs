@@ -140,7 +140,7 @@ public sealed class ScanPropertyTests
             _cluster = new FaultyCluster(Time, _map, _random.Fork(), BucketLimits.Default) { FaultPercent = faults };
             var options = new RouterOptions { ScanParallelism = 1 + _random.Next(20) };
             _router = new StoreRouter(
-                _cluster.ClientOf(1), new FixedTopologySource(topology), new AllowAllAuthorizer(), new NoStatus(), Time, _random.Fork(), options);
+                _cluster.ClientOf(1), new FixedTopologySource(topology), new NoStatus(), Time, _random.Fork(), options);
         }
 
         public VirtualTime Time { get; } = new();

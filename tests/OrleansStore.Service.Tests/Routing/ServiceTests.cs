@@ -48,38 +48,6 @@ public sealed class ServiceTests
     }
 
     [Fact]
-    public void EveryRequest_PassesTheAuthorizer()
-    {
-        var asked = new List<AccessRequest>();
-        var principal = new ClaimsPrincipal();
-        var context = new RequestContext(TimeSpan.FromSeconds(1), principal);
-        using var fixture = new RouterFixture(authorizer: new Authorizer((who, access) =>
-        {
-            Assert.Same(principal, who);
-            asked.Add(access);
-            return access.Action == StoreAction.Read && access.Key.Span.SequenceEqual("open"u8);
-        }));
-        var (open, closed) = (StoreKey.FromText("open"), StoreKey.FromText("closed"));
-        fixture.Client.Script(copy => copy.Answer("NotFound"));
-
-        Refused(() => fixture.Router.ReadAsync(closed, ReadConsistency.Eventual, context, default).AsTask());
-        Refused(() => fixture.Router.WriteAsync(new Transaction([Guard.Exists(open)], [Operation.Delete(open)]), default, context, default).AsTask());
-        Refused(() => fixture.Router.ScanAsync(new ScanRequest(NamespaceId.Default, "open"u8.ToArray()), context, default).AsTask());
-        Refused(() => fixture.Router.GetOutcomeAsync(open, RequestId.ForKey("k"), firstSent: null, context, default).AsTask());
-        Assert.Equal(ErrorCode.Forbidden, Assert.Throws<StoreException>(() => fixture.Router.WatchAsync(WatchRequest.ForKey(open), principal, default)).Code);
-        Assert.Empty(fixture.Copies);
-        fixture.Time.Run(() => fixture.Router.ReadAsync(open, ReadConsistency.Eventual, context, default).AsTask());
-        Assert.Single(fixture.Copies);
-
-        Assert.Equal(
-            [StoreAction.Read, StoreAction.Read, StoreAction.Write, StoreAction.Scan, StoreAction.SettleOutcome, StoreAction.Watch, StoreAction.Read],
-            asked.Select(access => access.Action));
-
-        void Refused<T>(Func<Task<T>> request) =>
-            Assert.Equal(ErrorCode.Forbidden, Assert.Throws<StoreException>(() => fixture.Time.Run(request)).Code);
-    }
-
-    [Fact]
     public void Request_IsRefused_WhenItsArgumentsAreOutOfRange()
     {
         using var fixture = new RouterFixture();
@@ -179,10 +147,5 @@ public sealed class ServiceTests
             Assert.Equal(1, seen["sessions"]);
             Assert.Equal(3, seen["in_flight"]);
         }
-    }
-
-    private sealed class Authorizer(Func<ClaimsPrincipal, AccessRequest, bool> decide) : IAuthorizer
-    {
-        public bool IsAllowed(ClaimsPrincipal principal, in AccessRequest access) => decide(principal, access);
     }
 }

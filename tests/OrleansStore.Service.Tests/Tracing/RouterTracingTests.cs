@@ -28,7 +28,7 @@ public sealed class RouterTracingTests : IDisposable
         long Measure()
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
-            var isTraced = IsTraced(((IRequestExecutor)_store.Router).ExecuteAsync(request, context, default));
+            var isTraced = IsTraced(_store.Router.ExecuteAsync(request, context, default));
             var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
             Assert.Equal(StoreActivities.IsOn, isTraced);
             return allocated;

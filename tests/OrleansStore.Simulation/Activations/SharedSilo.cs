@@ -140,7 +140,7 @@ internal sealed class SharedSilo(SharedCluster cluster, int number, MemoryDataba
             new SiloOptions { HibernateAfter = TimeSpan.FromMinutes(10) });
         silo.Start(new OpenedStorage(this, await DatabaseReplicaStorage.OpenAsync(home, silo), isClaimIgnored));
         _silo = silo;
-        Store = new StoreRouter(silo, new FollowedTopology(cluster.Placement.Topology, time), new AllowAllAuthorizer(), silo, time, random, new RouterOptions());
+        Store = new StoreRouter(silo, new FollowedTopology(cluster.Placement.Topology, time), silo, time, random, new RouterOptions());
     }
 
     private void Watch(VirtualProcess process) => cluster.World.After(TimeSpan.FromMilliseconds(20), () =>

@@ -82,7 +82,7 @@ internal sealed class SimDatacenter
 
     /// <summary>The work keyspace; null if the silo does not know it, was removed, or may soon refuse callers because its users and roles are old.</summary>
     public StoreRouter? Store => Machine.Datacenter is { Uplink.IsRemoved: true } ? null
-        : _store?.FindAccessControl() is { Mode: AccessMode.On } access && !(access.TableAge < AccessControl.MaxTableAge / 2) ? null : _store;
+        : _store?.Access is { Mode: AccessMode.On } access && !(access.TableAge < AccessControl.MaxTableAge / 2) ? null : _store;
 
     public bool IsUp => Silo is not null;
 

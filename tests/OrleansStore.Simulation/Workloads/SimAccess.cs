@@ -69,7 +69,7 @@ internal sealed class SimAccess(SimCluster cluster) : SimUser(cluster)
         {
             return await datacenter.CallAsync(async store =>
             {
-                var caller = await store.FindAccessControl()!.Authenticator.AuthenticateTokenAsync(token, CancellationToken.None);
+                var caller = await store.Access!.Authenticator.AuthenticateTokenAsync(token, CancellationToken.None);
                 var (keyspace, context) = (await store.OpenKeyspaceAsync(Guarded, CancellationToken.None), new RequestContext(TimeSpan.FromSeconds(5), caller));
                 var put = Operation.Put(StoreKey.FromText(key), SimMarks.Secret.ToArray());
                 return Next(2) == 0
@@ -99,12 +99,12 @@ internal sealed class SimAccess(SimCluster cluster) : SimUser(cluster)
 
     private void SetMode(AccessMode mode)
     {
-        Cluster.Machines.Run(1, (store, _) => store.FindAccessControl()!.Options.Modes!.SetAsync(mode, CancellationToken.None));
-        Cluster.Machines.RunUntil(() => Cluster.Machines.Running.All(number => Cluster.Machines[number].Store.FindAccessControl()!.Mode == mode));
+        Cluster.Machines.Run(1, (store, _) => store.Access!.Options.Modes!.SetAsync(mode, CancellationToken.None));
+        Cluster.Machines.RunUntil(() => Cluster.Machines.Running.All(number => Cluster.Machines[number].Store.Access!.Mode == mode));
     }
 
     private T Change<T>(Func<AccessTable, TableChange<T>> plan) =>
         Cluster.Machines.Run(
             Cluster.Datacenters[0].Number,
-            (store, context) => TableWriter.CommitAsync(store.FindAccessControl()!, plan, context.Timeout, CancellationToken.None));
+            (store, context) => TableWriter.CommitAsync(store.Access!, plan, context.Timeout, CancellationToken.None));
 }

@@ -26,7 +26,7 @@ internal sealed class SimFlood(SimCluster cluster) : SimUser(cluster)
             World.RunFor(TimeSpan.FromSeconds(1));
         }
 
-        var flows = Cluster.Datacenters.SelectMany(static each => each.Store?.FindAdmission()!.List() ?? []);
+        var flows = Cluster.Datacenters.SelectMany(static each => each.Store?.Admission!.List() ?? []);
         Require(
             World.Poll(() => flows.All(static flow => flow.Keyspace != Name || flow is { Running: 0, Waiting: 0 }), TimeSpan.FromSeconds(10)),
             VerifiedProperty.Liveness,

@@ -5,18 +5,15 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.TestKit.Stores;
 
 /// <content>Keyspaces: each is a store of its own.</content>
-internal sealed partial class MemoryStore
+internal partial class MemoryStore
 {
     private readonly SortedDictionary<string, (KeyspaceStatus Status, MemoryStore Store)> _keyspaces = [];
 
     /// <summary>What was asked for.</summary>
     public List<KeyspaceWish> Wishes { get; } = [];
 
-    public ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) => new(name == "default" ? this : Require(name).Store);
-
-    public ValueTask<ImmutableArray<KeyspaceStatus>> ListKeyspacesAsync(CancellationToken cancellationToken) =>
-        new([new KeyspaceStatus(default, "default", _buckets.Length, null, IsDeleting: false, new Epoch(1)),
-            .. _keyspaces.Values.Select(static keyspace => keyspace.Status)]);
+    public override ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        new(name == "default" ? this : Require(name).Store);
 
     public ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken)
     {
@@ -34,11 +31,14 @@ internal sealed partial class MemoryStore
         return new(status);
     }
 
-    public ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken)
+    private ImmutableArray<KeyspaceStatus> ListKeyspaces() =>
+        [new KeyspaceStatus(default, "default", _buckets.Length, null, IsDeleting: false, new Epoch(1)),
+            .. _keyspaces.Values.Select(static each => each.Status)];
+
+    private bool DeleteKeyspace(string name)
     {
         _ = Require(name);
-        _keyspaces.Remove(name);
-        return ValueTask.CompletedTask;
+        return _keyspaces.Remove(name);
     }
 
     private (KeyspaceStatus Status, MemoryStore Store) Require(string name) =>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Claims;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
@@ -7,56 +6,44 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Status;
 using RequestContext = OrleansStore.Service.RequestContext;
 
 namespace OrleansStore.TestKit.Stores;
 
 /// <summary>A store in memory: one real bucket state per bucket, without log and replicas.</summary>
-internal sealed partial class MemoryStore : IStoreService
+internal partial class MemoryStore : FakeStore
 {
     private readonly MemoryBucket[] _buckets;
 
     public MemoryStore(int buckets = 4) => _buckets = [.. Enumerable.Range(0, buckets).Select(i => new MemoryBucket((uint)i))];
 
-    public string Datacenter { get; init; } = "dc1";
-
     public StoreId StoreId { get; init; } = new(42);
-
-    public string? NotReadyReason
-    {
-        get => Readiness.NotReadyReason;
-        set => Readiness = Readiness.Of(value);
-    }
-
-    public Readiness Readiness { get; set; } = Readiness.Ready;
 
     public StopAdvice StopAdvice { get; set; } = new(0, [], []);
 
-    public ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice);
-
     public StoreVersion Version { get; set; } = new("dc1", 2, 2, [new DatacenterVersion("dc1", "1.0", 2, 2)]);
-
-    public ValueTask<StoreVersion> GetVersionAsync() => new(Version);
 
     /// <summary>The changes of datacenters that were asked for.</summary>
     public List<DatacenterChange> Changes { get; } = [];
 
-    public ValueTask<TopologyStatus> GetTopologyAsync() => new(new TopologyStatus(
+    private static TopologyStatus Topology => new(
         new Epoch(4),
         [new TopologyDatacenter(new DatacenterId(1), "dc1", 1, IsDraining: true, 0, new Epoch(4)),
-            new TopologyDatacenter(new DatacenterId(4), "dc4", 2, IsDraining: false, 8, null)], 5, 8));
+            new TopologyDatacenter(new DatacenterId(4), "dc4", 2, IsDraining: false, 8, null)], 5, 8);
 
-    public async ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken)
+    private TopologyStatus ChangeDatacenter(DatacenterChange change)
     {
         Changes.Add(change);
         return change.Kind == DatacenterChangeKind.Remove
             ? throw new StoreException(ErrorCode.Unsafe, "3 of 8 buckets have not moved yet.")
-            : await GetTopologyAsync() with { Copies = 16, Join = change.Kind == DatacenterChangeKind.Add ? "T1NUUA" : null };
+            : Topology with { Copies = 16, Join = change.Kind == DatacenterChangeKind.Add ? "T1NUUA" : null };
     }
 
-    public ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
-        Version.WaitsFor is { } reason ? throw new StoreException(ErrorCode.NotUpgraded, reason) : new(Version = Version with { Level = Version.NewestLevel });
+    private StoreVersion FinalizeUpgrade() =>
+        Version.WaitsFor is { } reason ? throw new StoreException(ErrorCode.NotUpgraded, reason) : Version = Version with { Level = Version.NewestLevel };
 
     public Transaction? LastWrite { get; private set; }
 
@@ -154,7 +141,7 @@ internal sealed partial class MemoryStore : IStoreService
     /// <summary>What watches are told; by default they are refused.</summary>
     public Func<WatchRequest, CancellationToken, IAsyncEnumerable<WatchEvent>>? Watch { get; set; }
 
-    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>
+    public override IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken) =>
         Watch?.Invoke(request, cancellationToken) ?? throw new StoreException(ErrorCode.Unavailable, "This store cannot be watched.", isTransient: true);
 
     public ValueTask<StoreStatus> GetStatusAsync() => new(new StoreStatus(
@@ -175,6 +162,25 @@ internal sealed partial class MemoryStore : IStoreService
     {
         Readiness = Readiness,
     });
+
+    protected override Task AnswerAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken) => request switch
+    {
+        GetRequest get => ReadAsync(get.Key, get.Consistency, context, cancellationToken).AsTask(),
+        CommitRequest write => WriteAsync(write.Transaction, write.Identity, context, cancellationToken).AsTask(),
+        ScanPageRequest page => ScanAsync(page.Begin(), context, cancellationToken).AsTask(),
+        DeletePrefixRequest delete => DeletePrefixAsync(delete.Deletion, context, cancellationToken).AsTask(),
+        GetOutcomeRequest outcome => GetOutcomeAsync(outcome.Key, outcome.RequestId, outcome.FirstSent, context, cancellationToken).AsTask(),
+        StatusRequest => GetStatusAsync().AsTask(),
+        StopAdviceRequest => Task.FromResult(StopAdvice),
+        VersionRequest => Task.FromResult(Version),
+        FinalizeUpgradeRequest => Task.FromResult(FinalizeUpgrade()),
+        TopologyRequest => Task.FromResult(Topology),
+        ChangeDatacenterRequest change => Task.FromResult(ChangeDatacenter(change.Change)),
+        ListKeyspacesRequest => Task.FromResult(ListKeyspaces()),
+        PutKeyspaceRequest put => PutKeyspaceAsync(put.Spec, cancellationToken).AsTask(),
+        DeleteKeyspaceRequest delete => Task.FromResult(DeleteKeyspace(delete.Name)),
+        _ => base.AnswerAsync(request, context, cancellationToken),
+    };
 
     private MemoryBucket Find(StoreKey key)
     {

@@ -6,7 +6,7 @@ using OrleansStore.Service.Access.Tables;
 namespace OrleansStore.Service.Routing.Access;
 
 /// <summary>Checks each access that a request declares, and records what the caller lacks in an <see cref="AccessDecision"/>.</summary>
-/// <remarks>An allowed access to a key allocates nothing. An <see cref="IAccessPolicy"/> refuses at once, with <see cref="ErrorCode.Forbidden"/>.</remarks>
+/// <remarks>An allowed access to a key allocates nothing.</remarks>
 internal readonly ref struct AccessCheck
 {
     private static readonly KeyRange TableKeys = KeyRange.Of(NamespaceId.System, AccessRecords.Prefix);
@@ -36,7 +36,7 @@ internal readonly ref struct AccessCheck
     public AccessCheck In(CheckedKeyspace keyspace) => new(ref _decision, keyspace);
 
     /// <summary>Returns the check for a keyspace that may not exist. It leaves the age of the table to the check of the opened keyspace.</summary>
-    public AccessCheck InUnopened(string name) => In(new CheckedKeyspace(default, name, IsServedInGrace: true));
+    public AccessCheck InUnopened(string name) => In(new CheckedKeyspace(name, IsServedInGrace: true));
 
     /// <summary>Returns the check for a read with a consistency level.</summary>
     public AccessCheck At(ReadConsistency consistency) =>
@@ -45,7 +45,6 @@ internal readonly ref struct AccessCheck
     /// <summary>Requires a right for one key.</summary>
     public void Record(StoreAction action, StoreKey key)
     {
-        Consult(AccessScope.Records, action, key.Namespace, key.Bytes);
         if (action == StoreAction.Read && LockDelay.IsKey(key))
         {
             // The record is empty, and only a caller that knows the delayed key can name it.
@@ -80,7 +79,6 @@ internal readonly ref struct AccessCheck
     {
         // A watch of names shows no more than a list of the files does.
         space = space == NamespaceId.Files && action == StoreAction.Watch ? NamespaceId.Default : space;
-        Consult(AccessScope.Records, action, space, prefix, KeyRange.Of(space, prefix, start, end));
         if (space == NamespaceId.System)
         {
             DenySystem(KeyRange.Of(space, prefix, start, end));
@@ -99,10 +97,10 @@ internal readonly ref struct AccessCheck
         }
     }
 
-    /// <summary>Requires a right for all keys of a range. The application's policy sees their common prefix.</summary>
+    /// <summary>Requires a right for all keys of a range.</summary>
     public void Records(StoreAction action, KeyRange range) => Records(action, range.Namespace, range.CommonPrefix, range.Start, range.End);
 
-    /// <summary>Requires for the path of a file the right that the key with the same bytes needs. The application's policy sees that key.</summary>
+    /// <summary>Requires for the path of a file the right that the key with the same bytes needs.</summary>
     public void File(StoreAction action, StoreKey name) => Record(action, new StoreKey(NamespaceId.Default, name.Bytes));
 
     /// <summary>As <see cref="File"/>, for all paths with a prefix.</summary>
@@ -121,7 +119,7 @@ internal readonly ref struct AccessCheck
     public void FileRecords() => _decision.Deny(
         new Denial(_decision.Caller, ErrorCode.Forbidden, "Only the store can use the records of files. Use the file API.") { IsEnforced = true });
 
-    /// <summary>Requires a right for one key or lock name, without consulting the policy.</summary>
+    /// <summary>Requires a right for one key or lock name.</summary>
     public void Key(KeyRights right, StoreKey key)
     {
         if (RequireTable() && !Rights.Covers(right, key.Bytes.Span))
@@ -130,7 +128,7 @@ internal readonly ref struct AccessCheck
         }
     }
 
-    /// <summary>Requires a right for a whole range of keys or lock names, without consulting the policy.</summary>
+    /// <summary>Requires a right for a whole range of keys or lock names.</summary>
     public void Range(KeyRights right, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> start = default, ReadOnlyMemory<byte> end = default)
     {
         if (!RequireTable())
@@ -152,17 +150,12 @@ internal readonly ref struct AccessCheck
         DenyKeys(right, target, common);
     }
 
-    public void Lock(StoreAction action, StoreKey name)
-    {
-        Consult(AccessScope.Lock, action, name.Namespace, name.Bytes);
-        Key(KeyRights.Lock, name);
-    }
+    public void Lock(StoreKey name) => Key(KeyRights.Lock, name);
 
     /// <summary>Requires the right to protect a write with a lock. The token alone grants nothing.</summary>
     /// <param name="entry">The system key of the holder's queue entry.</param>
     public void HeldLock(StoreKey entry)
     {
-        Consult(AccessScope.Records, StoreAction.Read, entry.Namespace, entry.Bytes);
         if (IsChecking)
         {
             Key(KeyRights.Lock, LockToken.OfKey(entry).Name);
@@ -179,30 +172,19 @@ internal readonly ref struct AccessCheck
         }
     }
 
-    public void ListLocks(ReadOnlyMemory<byte> prefix)
-    {
-        Consult(AccessScope.Lock, StoreAction.Scan, NamespaceId.Default, prefix);
-        Range(KeyRights.Lock, prefix[..Math.Min(prefix.Length, StoreLimits.MaxKeyBytes)]);
-    }
-
-    /// <summary>Requires the right to use a lease.</summary>
-    public void Lease(StoreAction action, LeaseId lease)
-    {
-        Consult(AccessScope.Lease, action, NamespaceId.System, lease.Key.Bytes);
-        Use(lease);
-    }
+    public void ListLocks(ReadOnlyMemory<byte> prefix) => Range(KeyRights.Lock, prefix[..Math.Min(prefix.Length, StoreLimits.MaxKeyBytes)]);
 
     /// <summary>Requires the right to end a lease.</summary>
     public void Revoke(LeaseId lease)
     {
-        Lease(StoreAction.Write, lease);
+        Lease(lease);
         DeferKeysOf(lease, isRevoked: true);
     }
 
-    /// <summary>Requires the right to attach a record to a lease, without consulting the policy.</summary>
+    /// <summary>Requires the right to attach a record to a lease.</summary>
     public void Attach(LeaseId lease)
     {
-        Use(lease);
+        Lease(lease);
         DeferKeysOf(lease, isRevoked: false);
     }
 
@@ -225,7 +207,8 @@ internal readonly ref struct AccessCheck
         }
     }
 
-    private void Use(LeaseId lease)
+    /// <summary>Requires the right to use a lease.</summary>
+    public void Lease(LeaseId lease)
     {
         if (!RequireTable() || Rights.MayUse(lease))
         {
@@ -250,32 +233,14 @@ internal readonly ref struct AccessCheck
         }
     }
 
-    public void ListLeases()
-    {
-        Consult(AccessScope.Lease, StoreAction.Scan, NamespaceId.System, CoordinationListing.LeasePrefix);
-        GrantLeases();
-    }
-
     /// <summary>Requires the right to read the status and configuration of the store. Operators need them in an outage, so the grace period applies.</summary>
-    public void Monitor()
-    {
-        Consult(AccessScope.Store, StoreAction.Read, NamespaceId.Default, default);
-        Store(StoreRights.Monitor, "monitor", TableFreshness.InGrace);
-    }
+    public void Monitor() => Store(StoreRights.Monitor, "monitor", TableFreshness.InGrace);
 
     /// <summary>Requires the right to change datacenters, keyspaces, buckets and the feature level.</summary>
-    public void Operate()
-    {
-        Consult(AccessScope.Store, StoreAction.Write, NamespaceId.Default, default);
-        Store(StoreRights.Operate, "operate", TableFreshness.Fresh);
-    }
+    public void Operate() => Store(StoreRights.Operate, "operate", TableFreshness.Fresh);
 
     /// <summary>Requires the right <c>admin</c>. Unlike <see cref="Administer"/>, it needs no credential while the mode is off.</summary>
-    public void Admin()
-    {
-        Consult(AccessScope.Store, StoreAction.Write, NamespaceId.Default, default);
-        Store(StoreRights.Admin, "admin", TableFreshness.Fresh);
-    }
+    public void Admin() => Store(StoreRights.Admin, "admin", TableFreshness.Fresh);
 
     /// <summary>Requires a credential, or an anonymous user that has some right. It suits information that every client needs.</summary>
     public void Client()
@@ -363,23 +328,6 @@ internal readonly ref struct AccessCheck
     /// <summary>Refuses a change of a system record that belongs to no lock or lease, in every mode.</summary>
     public void ChangeSystemRecord() =>
         _decision.Deny(new Denial(_decision.Caller, ErrorCode.Forbidden, "Only the store can change its system records.") { IsEnforced = true });
-
-    /// <summary>Lets the application's policy decide on an access.</summary>
-    /// <exception cref="StoreException">The policy refuses it.</exception>
-    public void Consult(AccessScope scope, StoreAction action, NamespaceId space, ReadOnlyMemory<byte> key, KeyRange? range = null)
-    {
-        if (_decision.Policy?.Allows(_decision.Principal, scope, new AccessRequest(action, space, key) { Keyspace = _keyspace.Id, Range = range }) ?? true)
-        {
-            return;
-        }
-
-        throw new StoreException(ErrorCode.Forbidden, scope switch
-        {
-            AccessScope.Store => $"The caller is not allowed to {(action == StoreAction.Read ? "monitor" : "operate")} the store.",
-            AccessScope.Records => $"The caller lacks the right {action} for these keys in namespace {space}.",
-            _ => $"The caller lacks the right {action} for this {(scope == AccessScope.Lock ? "lock" : "lease")}.",
-        });
-    }
 
     private static KeyRights RightFor(StoreAction action) =>
         action is StoreAction.Read or StoreAction.Scan or StoreAction.Watch ? KeyRights.Read : KeyRights.Write;

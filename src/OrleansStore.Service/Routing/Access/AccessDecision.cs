@@ -6,8 +6,7 @@ namespace OrleansStore.Service.Routing.Access;
 /// <summary>Collects the findings of the checks of one request, and turns them into one decision. It lives on the stack.</summary>
 /// <param name="control">The access control of the process.</param>
 /// <param name="principal">The principal of the request.</param>
-/// <param name="policy">The application's policy; null if this check does not consult it.</param>
-internal struct AccessDecision(AccessControl control, ClaimsPrincipal principal, IAccessPolicy? policy)
+internal struct AccessDecision(AccessControl control, ClaimsPrincipal principal)
 {
     private Caller? _caller;
     private Denial? _denial;
@@ -26,8 +25,6 @@ internal struct AccessDecision(AccessControl control, ClaimsPrincipal principal,
     public List<(LeaseId Lease, bool IsRevoked)>? UncheckedLeases { get; set; }
 
     public readonly ClaimsPrincipal Principal => principal;
-
-    public readonly IAccessPolicy? Policy => policy;
 
     /// <summary>The caller by the current table. In mode off, most requests never look it up.</summary>
     public Caller Caller

@@ -3,7 +3,7 @@ using OrleansStore.Service.Access;
 
 namespace OrleansStore.Service.Routing.Access;
 
-/// <summary>The principal of the store's own requests, which no access policy restricts.</summary>
+/// <summary>The principal of the store's own requests, which access control does not restrict.</summary>
 /// <remarks>
 /// It is recognized by its type, so no claim, token or message can produce it. An architecture test keeps the fronts from referring to this class.
 /// </remarks>
@@ -16,6 +16,9 @@ internal sealed class InternalPrincipal : ClaimsPrincipal
 
     /// <summary>The store itself, or the process that hosts it.</summary>
     public static InternalPrincipal Store { get; } = new([new ClaimsIdentity()]) { IsBackground = true };
+
+    /// <summary>The context of the store's own administrative requests, which have no deadline.</summary>
+    public static RequestContext Context => new(Timeout.InfiniteTimeSpan, Store);
 
     /// <summary>The store when it changes users and roles. It has the request ids of the root token, which no other caller can name.</summary>
     public static InternalPrincipal Administration { get; } = new([new ClaimsIdentity()]) { UserId = Caller.RootId };

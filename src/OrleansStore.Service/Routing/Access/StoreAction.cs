@@ -1,7 +1,7 @@
 namespace OrleansStore.Service.Routing.Access;
 
 /// <summary>An action that requires authorization.</summary>
-public enum StoreAction
+internal enum StoreAction
 {
     /// <summary>Read a record, or test it in a guard.</summary>
     Read = 1,

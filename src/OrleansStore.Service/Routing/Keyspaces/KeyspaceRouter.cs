@@ -124,7 +124,7 @@ internal sealed class KeyspaceRouter
 
     /// <summary>This keyspace, as the checks of access control see it.</summary>
     public CheckedKeyspace CheckedKeyspace => new(
-        Map.Keyspace, Routes.Name, IsServedInGrace: Routes.Definition?.Layout is { VoterCount: 1, Synchronous: [var voter] } && voter == Environment.Home);
+        Routes.Name, IsServedInGrace: Routes.Definition?.Layout is { VoterCount: 1, Synchronous: [var voter] } && voter == Environment.Home);
 
     public BucketId BucketOf(StoreKey key) => Routes.BucketOf(key);
 

@@ -11,7 +11,7 @@ internal sealed class RevisionAdvancer(BucketWriter writer, IStoreStatusSource s
 {
     private const int PageBuckets = 128;
 
-    /// <summary>As <see cref="IStoreService.AdvanceRevisionsAsync"/>.</summary>
+    /// <summary>As <see cref="Requests.AdvanceRevisionsRequest"/>.</summary>
     public async ValueTask<(Revision Lowest, int? Next)> AdvanceAsync(KeyspaceRoutes routes, int first, CancellationToken cancellationToken)
     {
         // The cursor counts founding buckets, each with its descendants, so that no split changes its meaning.

@@ -50,7 +50,7 @@ public sealed class S3Fixture : StoreFixture
         await base.InitializeAsync();
         Endpoint = await ServeS3Async(Options);
         S3 = Connect(KeyId, Secret);
-        _root = await Store.FindAccessControl()!.Authenticator.AuthenticateTokenAsync(RootToken, default);
+        _root = await Store.Access!.Authenticator.AuthenticateTokenAsync(RootToken, default);
     }
 
     public override Task DisposeAsync()

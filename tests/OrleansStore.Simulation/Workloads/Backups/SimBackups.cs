@@ -154,8 +154,8 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
         {
             if (manifest.Summary.EnforcesRights == true)
             {
-                restored.Run(1, (store, _) => store.FindAccessControl()!.Options.Modes!.SetAsync(mode, CancellationToken.None));
-                restored.RunUntil(() => restored[1].Store.FindAccessControl()!.Mode == mode);
+                restored.Run(1, (store, _) => store.Access!.Options.Modes!.SetAsync(mode, CancellationToken.None));
+                restored.RunUntil(() => restored[1].Store.Access!.Mode == mode);
                 Cluster.Reached("backup of a closed store restored");
             }
         }
