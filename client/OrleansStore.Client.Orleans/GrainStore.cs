@@ -8,7 +8,7 @@ using OrleansStore.Grains.Abstractions;
 namespace OrleansStore.Client.Orleans;
 
 /// <summary>
-/// A client that reaches the store through Orleans: through the router grains of a cluster, or through the router of the caller's own silo. Create one instance
+/// A client that reaches the store through Orleans: through the router grain of a cluster, or through the router of the caller's own silo. Create one instance
 /// and reuse it.
 /// </summary>
 /// <remarks>
@@ -36,7 +36,6 @@ public sealed class GrainStore : IStore, ILockSource, ILeaseSource, IForwardingS
     /// <param name="options">The call settings. Do not modify them afterwards.</param>
     /// <param name="time">The clock.</param>
     /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
-    /// <exception cref="NotSupportedException">The options have a token, and the router does not implement <see cref="IStoreRouter.WithToken"/>.</exception>
     public GrainStore(IStoreRouter router, GrainStoreOptions options, TimeProvider time)
         : this(router, options, time, logger: null)
     {

@@ -31,7 +31,7 @@ public sealed class GrainStoreOptions : IRetryOptions
     public TimeSpan MaxBackoff { get; set; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A token that the store issued, which identifies the caller in every call. Default: none, so calls are those of the anonymous user.</summary>
-    /// <remarks>OpenID tokens work only over HTTP. If a silo still runs release 0.2, calls through it fail with <see cref="ErrorCode.NotUpgraded"/>.</remarks>
+    /// <remarks>OpenID tokens work only over HTTP.</remarks>
     public string? Token { get; set; }
 
     /// <inheritdoc cref="StoreClientOptions.TokenProvider"/>

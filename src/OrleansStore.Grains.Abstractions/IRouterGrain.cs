@@ -1,61 +1,44 @@
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>
-/// The router of a silo, as a stateless worker with key 0. It maps a key to its bucket and to the datacenter and silo that lead the bucket, using leader hints
-/// and safe retries.
-/// </summary>
+/// <summary>The router of a silo for remote callers, as a stateless worker. The grain key is the name of the keyspace.</summary>
 /// <remarks>
-/// The members are those of <see cref="IStoreRouter"/>. They are repeated here because a response timeout must be declared on a method of a grain interface.
-/// That timeout exceeds the longest request deadline, which the router enforces itself.
+/// The methods are those of <see cref="IStoreRouter"/>; null terms select the overload that has none. The token is an argument because Orleans passes its
+/// request context on to every later grain. The aliases must stay, because clients are upgraded before the silos.
 /// </remarks>
-[Alias("orleansstore.router")]
-public interface IRouterGrain : IGrainWithIntegerKey
+[Alias("orleansstore.token-router")]
+internal interface IRouterGrain : IGrainWithStringKey
 {
-    /// <inheritdoc cref="IStoreRouter.ReadAsync(StoreKey, ReadConsistency, TimeSpan)"/>
-    [Alias("read")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
-    [return: Immutable]
-    ValueTask<RouterAnswer<ReadResult>> ReadAsync([Immutable] StoreKey key, ReadConsistency consistency, TimeSpan timeout);
+    /// <summary>The response timeout of Orleans. It exceeds the longest request deadline (60 s), which the router enforces itself.</summary>
+    const string AnswerTimeout = "00:01:05";
 
-    /// <inheritdoc cref="IStoreRouter.WriteAsync"/>
-    [Alias("write")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [Alias("read"), ResponseTimeout(AnswerTimeout)]
     [return: Immutable]
-    ValueTask<RouterAnswer<WriteResult>> WriteAsync([Immutable] Transaction transaction, RequestIdentity callersId, TimeSpan timeout);
+    ValueTask<RouterAnswer<ReadResult>> ReadAsync(
+        SecretToken token, [Immutable] StoreKey key, ReadConsistency consistency, ReadTerms? terms, TimeSpan timeout);
 
-    /// <inheritdoc cref="IStoreRouter.ScanAsync(ScanRequest, TimeSpan)"/>
-    [Alias("scan")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [Alias("write"), ResponseTimeout(AnswerTimeout)]
     [return: Immutable]
-    ValueTask<RouterAnswer<ScanAnswer>> ScanAsync([Immutable] ScanRequest request, TimeSpan timeout);
+    ValueTask<RouterAnswer<WriteResult>> WriteAsync(SecretToken token, [Immutable] Transaction transaction, RequestIdentity callersId, TimeSpan timeout);
 
-    /// <inheritdoc cref="IStoreRouter.DeletePrefixAsync"/>
-    [Alias("delete-prefix")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [Alias("scan"), ResponseTimeout(AnswerTimeout)]
     [return: Immutable]
-    ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync([Immutable] PrefixDeletion request, TimeSpan timeout);
+    ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(SecretToken token, [Immutable] ScanRequest request, ReadTerms? terms, TimeSpan timeout);
 
-    /// <inheritdoc cref="IStoreRouter.KeepLeasesAsync"/>
-    [Alias("keep-leases")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [Alias("delete-prefix"), ResponseTimeout(AnswerTimeout)]
     [return: Immutable]
-    ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync([Immutable] UInt128[] leases, TimeSpan timeout);
+    ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(SecretToken token, [Immutable] PrefixDeletion request, TimeSpan timeout);
 
-    /// <inheritdoc cref="IStoreRouter.GetOutcomeAsync"/>
-    [Alias("outcome")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [Alias("keep-leases"), ResponseTimeout(AnswerTimeout)]
     [return: Immutable]
-    ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync([Immutable] StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout);
+    ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(SecretToken token, [Immutable] UInt128[] leases, TimeSpan timeout);
 
-    /// <inheritdoc cref="IStoreRouter.ReadAsync(StoreKey, ReadTerms, TimeSpan)"/>
-    [Alias("read-on-terms")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [Alias("outcome"), ResponseTimeout(AnswerTimeout)]
     [return: Immutable]
-    ValueTask<RouterAnswer<ReadResult>> ReadOnTermsAsync([Immutable] StoreKey key, [Immutable] ReadTerms terms, TimeSpan timeout);
+    ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(
+        SecretToken token, [Immutable] StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout);
 
-    /// <inheritdoc cref="IStoreRouter.ScanAsync(ScanRequest, ReadTerms, TimeSpan)"/>
-    [Alias("scan-on-terms")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [Alias("execute"), ResponseTimeout(AnswerTimeout)]
     [return: Immutable]
-    ValueTask<RouterAnswer<ScanAnswer>> ScanOnTermsAsync([Immutable] ScanRequest request, [Immutable] ReadTerms terms, TimeSpan timeout);
+    ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(SecretToken token, [Immutable] RouterRequest<TResult> request, TimeSpan timeout)
+        where TResult : class;
 }

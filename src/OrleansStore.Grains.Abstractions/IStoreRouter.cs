@@ -1,7 +1,7 @@
 namespace OrleansStore.Grains.Abstractions;
 
 /// <summary>
-/// The store's interface for grains and clients. Remote callers reach it through <see cref="IRouterGrain"/>, and callers inside the silo use it as a local
+/// The store's interface for grains and clients. Remote callers reach it through the router grain, and callers inside the silo use it as a local
 /// object. Any datacenter serves any key.
 /// </summary>
 /// <remarks>
@@ -10,8 +10,8 @@ namespace OrleansStore.Grains.Abstractions;
 /// </remarks>
 public interface IStoreRouter
 {
-    /// <summary>The name of the keyspace that this router serves. If it is null, locks taken through the router protect writes only in that keyspace.</summary>
-    string? KeyspaceName => null;
+    /// <summary>The name of the keyspace that this router serves.</summary>
+    string KeyspaceName { get; }
 
     /// <summary>Reads one record.</summary>
     /// <param name="key">The key.</param>
@@ -23,8 +23,7 @@ public interface IStoreRouter
     /// <param name="key">The key.</param>
     /// <param name="terms">The consistency requirements of the read.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
-    ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) =>
-        throw new NotSupportedException("This router does not support sessions or bounded reads.");
+    ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout);
 
     /// <summary>Performs a transaction. When the status is <see cref="WriteStatus.Applied"/> it is durable on a majority of the bucket's voters.</summary>
     /// <param name="transaction">The transaction.</param>
@@ -41,23 +40,20 @@ public interface IStoreRouter
     /// <param name="request">The range and the bounds of the page.</param>
     /// <param name="terms">The consistency requirements of the scan. They override the consistency level of the request.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
-    ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) =>
-        throw new NotSupportedException("This router does not support sessions or bounded reads.");
+    ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout);
 
     /// <summary>
     /// Deletes or counts the records with a key prefix, for up to half of the timeout. The result contains the count and the position to continue from.
     /// </summary>
     /// <param name="request">The prefix and the conditions of the deletion.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
-    ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
-        throw new NotSupportedException("This router does not support deletion by prefix.");
+    ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout);
 
     /// <summary>Sends keep-alives for many leases, with one request per owning bucket.</summary>
     /// <param name="leases">The values of their ids; at most <see cref="StoreLimits.MaxKeptLeases"/>.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     /// <returns>The renewed time to live of each lease: zero if the lease has ended, or null if its owning bucket did not respond.</returns>
-    ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) =>
-        throw new NotSupportedException("This router does not support leases.");
+    ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout);
 
     /// <summary>Resolves the outcome of a write. Once it is returned, the outcome can no longer change.</summary>
     /// <param name="key">A key of the write.</param>
@@ -72,22 +68,20 @@ public interface IStoreRouter
     /// </summary>
     /// <param name="request">The key or range to watch.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
-    IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This router does not support watches.");
+    IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken);
 
     /// <summary>Performs a request that has no method of its own, such as one for a lock or a lease.</summary>
     /// <param name="request">The request.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
-        where TResult : class => request.SendWithoutEnvelopeAsync(this, timeout);
+        where TResult : class;
 
     /// <summary>Returns the router of another keyspace. If the keyspace does not exist, the router's responses report that.</summary>
     /// <param name="name">The name of the keyspace.</param>
-    IStoreRouter InKeyspace(string name) => throw new NotSupportedException("This router has only one keyspace.");
+    IStoreRouter InKeyspace(string name);
 
     /// <summary>Returns a router for the same keyspace whose calls carry a token. Calls without one count as those of the anonymous user.</summary>
     /// <param name="token">A token that the store issued, or the root token. It is checked in every call, not here.</param>
     /// <remarks>Keep the result for later calls. Its <see cref="InKeyspace"/> keeps the token.</remarks>
-    /// <exception cref="NotSupportedException">The router was implemented by the application, and cannot pass a token on.</exception>
-    IStoreRouter WithToken(string token) => throw new NotSupportedException($"The router {GetType().Name} cannot send a token. Implement WithToken in it.");
+    IStoreRouter WithToken(string token);
 }

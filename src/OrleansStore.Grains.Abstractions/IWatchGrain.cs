@@ -4,14 +4,11 @@ namespace OrleansStore.Grains.Abstractions;
 /// One watch of one caller, with a random grain key. Orleans keeps the state of an enumeration in the activation, so the activation must not be shared with
 /// other callers.
 /// </summary>
-[Alias("orleansstore.watch")]
-public interface IWatchGrain : IGrainWithGuidKey
+[Alias("orleansstore.token-watch")]
+internal interface IWatchGrain : IGrainWithGuidKey
 {
     /// <inheritdoc cref="IStoreRouter.WatchAsync"/>
     [Alias("watch")]
-    IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync([Immutable] WatchRequest request, CancellationToken cancellationToken = default);
-
-    /// <summary>Watches a keyspace other than the default one.</summary>
-    [Alias("watch-in")]
-    IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchInAsync(string keyspace, [Immutable] WatchRequest request, CancellationToken cancellationToken = default);
+    IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(
+        SecretToken token, string keyspace, [Immutable] WatchRequest request, CancellationToken cancellationToken = default);
 }

@@ -29,8 +29,7 @@ public sealed class RouterAnswer<T>
     public string? Detail { get; init; }
 
     /// <summary>
-    /// The position that the caller has seen after this response, as the text of a <see cref="StorePosition"/>. Null if it is unknown, for example from a silo
-    /// of an earlier release.
+    /// The position that the caller has seen after this response, as the text of a <see cref="StorePosition"/>. Null if it is unknown.
     /// </summary>
     [Id(5)]
     public string? Position { get; init; }

@@ -12,9 +12,4 @@ public abstract record RouterRequest<TResult>
     private protected RouterRequest()
     {
     }
-
-    /// <summary>Performs the request on a router that has no envelope: a silo of release 0.2, or a router that an application implemented.</summary>
-    /// <remarks>Only the operations that release 0.2 had override this.</remarks>
-    internal virtual ValueTask<RouterAnswer<TResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        new(new RouterAnswer<TResult> { Refusal = ErrorCode.NotUpgraded, Detail = $"The router does not support {GetType().Name}. Upgrade the silos first." });
 }

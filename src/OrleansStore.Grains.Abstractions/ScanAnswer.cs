@@ -34,7 +34,5 @@ public sealed class ScanAnswer
     [Id(6)]
     public int IncompleteBuckets { get; init; }
 
-    /// <summary>Whether the silo has read in descending order. A release before 0.6 ignores that part of a request.</summary>
-    [Id(7)]
-    internal bool IsDescending { get; init; }
+    // Id 7 must not be used again.
 }

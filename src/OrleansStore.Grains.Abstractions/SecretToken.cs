@@ -11,10 +11,13 @@ internal sealed class SecretToken
     [Id(0)]
     private readonly string? _text;
 
-    public SecretToken(string text) => _text = text;
+    public SecretToken(string? text) => _text = text;
 
-    /// <summary>Returns the token; empty if the message had none.</summary>
-    public string Reveal() => _text ?? string.Empty;
+    /// <summary>The argument of a caller without a token.</summary>
+    public static SecretToken None { get; } = new(null);
+
+    /// <summary>Returns a router whose calls carry this token, or the same router if there is none. An empty token is invalid, not missing.</summary>
+    public IStoreRouter BindTo(IStoreRouter router) => _text is null ? router : router.WithToken(_text);
 
     public override string ToString() => "(token)";
 }

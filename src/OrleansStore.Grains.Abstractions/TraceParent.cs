@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>Passes the W3C trace context with a call to the store. Silos of older releases ignore it.</summary>
+/// <summary>Passes the W3C trace context with a call to the store.</summary>
 internal static class TraceParent
 {
     private const string Key = "orleansstore.traceparent";

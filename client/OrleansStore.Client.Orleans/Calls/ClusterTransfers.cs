@@ -43,11 +43,8 @@ internal sealed record ClusterTransfers(IGrainFactory Grains, TimeProvider Time,
     {
         using var batches = FileBatches.Split((write as IHasBody)?.Body.Pieces ?? []).GetEnumerator();
         var first = write is IHasBody whole ? whole.With(whole.Body with { Pieces = NextBatch() }) : write;
-        if (await TryBeginAsync(first, timeout) is not var (grain, answer))
-        {
-            return new() { Refusal = ErrorCode.NotUpgraded, Detail = "The silo runs a release that does not have files. Upgrade all silos of the cluster." };
-        }
-
+        var grain = Grains.GetGrain<IUploadGrain>(Guid.NewGuid());
+        var answer = await BoundAsync(grain.BeginAsync(Token, Keyspace, first, timeout), timeout);
         while (answer.Result is { IsPending: true } progress)
         {
             answer = await BoundAsync(grain.ContinueAsync(progress.WantsBytes ? NextBatch() : []), timeout);
@@ -56,21 +53,6 @@ internal sealed record ClusterTransfers(IGrainFactory Grains, TimeProvider Time,
         return answer;
 
         ReadOnlyMemory<byte>[] NextBatch() => batches.MoveNext() ? batches.Current : throw new InvalidOperationException("The body is shorter than declared.");
-    }
-
-    /// <summary>Returns null if the cluster has no upload grains, or its gateway cannot decode their messages. The request had no effect then.</summary>
-    private async ValueTask<(IUploadGrain Grain, RouterAnswer<FileOutcome> Answer)?> TryBeginAsync(RouterRequest<FileOutcome> write, TimeSpan timeout)
-    {
-        IUploadGrain? grain = null;
-        try
-        {
-            grain = Grains.GetGrain<IUploadGrain>(Guid.NewGuid());
-            return (grain, await BoundAsync(grain.BeginAsync(Token, Keyspace, write, timeout), timeout));
-        }
-        catch (Exception reason) when (reason is TypeLoadException || (reason is ArgumentException && grain is null))
-        {
-            return null;
-        }
     }
 
     private Task<T> BoundAsync<T>(ValueTask<T> call, TimeSpan timeout) => call.AsTask().WaitAsync(timeout + ClusterRouter.AnswerGrace, Time);

@@ -62,7 +62,7 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
                 : Attempt<TResult>.Refused(Verdicts.RefusalOf(answer));
             if (attempt.Verdict == AttemptVerdict.Answered && Seen is { } seen && !seen.TryAdd(answer.Position, position))
             {
-                // A silo of an earlier release returns no position.
+                // The answer has no position, or that of another store.
                 seen.Forget();
             }
 

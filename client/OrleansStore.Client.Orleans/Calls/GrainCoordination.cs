@@ -92,7 +92,7 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
     private async ValueTask<LockPlace?> TakeLockAsync(Request.TakeLock take, CancellationToken cancellationToken)
     {
         var (name, options, bits) = (take.Name, take.Options, client.Retries.Random.NextUInt64());
-        var nonce = client.Routers.KeyspaceName is { } keyspace ? LockNonce.Create(keyspace, bits) : bits;
+        var nonce = LockNonce.Create(client.Routers.KeyspaceName, bits);
         var value = Encoding.UTF8.GetBytes(options.Value);
         try
         {

@@ -15,7 +15,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
 
     public ClientSettings Settings => settings;
 
-    public StorePlace Place => new(settings, client.Routers.KeyspaceName ?? StoreKeyspace.DefaultName);
+    public StorePlace Place => new(settings, client.Routers.KeyspaceName);
 
     public FileScope Files { get; } = new(new GrainFiles(client));
 

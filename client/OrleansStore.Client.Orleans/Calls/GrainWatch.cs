@@ -123,7 +123,7 @@ internal sealed class GrainWatch(RouterSource routers, RetryLoop retries, WatchR
 
             if (answer?.Result is { Kind: WatchEventKind.Open })
             {
-                // Older silos, and the router of this process, send no heartbeats.
+                // The router of this process sends no heartbeats.
                 stream.Timeout = Timeout.InfiniteTimeSpan;
                 _mayRenew = true;
             }

@@ -56,10 +56,8 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries, Writ
     public ValueTask<ScanAnswer> ReadPageAsync(ScanRequest request, CallOptions? options, TimeSpan? maxStaleness, CancellationToken cancellationToken) =>
         RunAsync(
             request,
-            // A silo of the first release would ignore the moment of a read of the past and return the present. It lacks the method with terms, so it fails.
             (router, scan, time) =>
-                (TermsOf(scan.Consistency, maxStaleness, options?.Seen) ?? (scan.Moment.IsNow ? null : new ReadTerms { Consistency = scan.Consistency }))
-                is { } terms ? router.ScanAsync(scan, terms, time) : router.ScanAsync(scan, time),
+                TermsOf(scan.Consistency, maxStaleness, options?.Seen) is { } terms ? router.ScanAsync(scan, terms, time) : router.ScanAsync(scan, time),
             Verdicts.OfPage, options?.Timeout, options?.Seen, cancellationToken: cancellationToken);
 
     /// <summary>Returns the position and staleness bound of a read; null if the consistency level alone is enough.</summary>

@@ -8,9 +8,8 @@ internal sealed class RouterSource
 {
     private readonly IStoreRouter _router;
     private readonly TokenSource? _provider;
-    private volatile TokenRouter? _current;
+    private volatile Binding? _current;
 
-    /// <exception cref="NotSupportedException">The options have a token, and the router cannot pass one on.</exception>
     public RouterSource(IStoreRouter router, GrainStoreOptions options, TimeProvider time)
     {
         _router = options.Token is { } token ? router.WithToken(token.Trim()) : router;
@@ -26,7 +25,7 @@ internal sealed class RouterSource
 
     public TimeProvider Time { get; }
 
-    public string? KeyspaceName => _router.KeyspaceName;
+    public string KeyspaceName => _router.KeyspaceName;
 
     /// <summary>The router for all calls; null if the tokens come from a provider.</summary>
     public IStoreRouter? Fixed => _provider is null ? _router : null;
@@ -49,7 +48,7 @@ internal sealed class RouterSource
 
         var next = _provider.GetAsync(cancellationToken);
         var token = next.IsCompleted ? await next : await next.AsTask().WaitAsync(timeout, Time, cancellationToken);
-        return (_current is { } known && known.Token == token ? known : _current = new TokenRouter(token, _router.WithToken(token))).Router;
+        return (_current is { } known && known.Token == token ? known : _current = new Binding(token, _router.WithToken(token))).Router;
     }
 
     /// <summary>Asks the provider for a new token after the store has refused that of a router. The exceptions are those of <see cref="GetAsync"/>.</summary>
@@ -59,7 +58,7 @@ internal sealed class RouterSource
             || await _provider.TryRenewAsync(current.Token, cancellationToken).AsTask().WaitAsync(timeout, Time, cancellationToken));
 
     // Not a record, whose ToString would show the token.
-    private sealed class TokenRouter(string token, IStoreRouter router)
+    private sealed class Binding(string token, IStoreRouter router)
     {
         public string Token => token;
 

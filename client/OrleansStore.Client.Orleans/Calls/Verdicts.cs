@@ -20,8 +20,6 @@ internal static class Verdicts
 
     public static Attempt<T> OfPage<T>(ScanRequest request, ScanAnswer page, T result) => page.Status switch
     {
-        ReadStatus.Found when request.IsDescending && !page.IsDescending =>
-            Refused<T>(ErrorCode.NotUpgraded, "The silo runs a release that cannot list in descending order. Upgrade the silos first."),
         ReadStatus.Found => Attempt<T>.Answered(result),
         ReadStatus.Compacted => Refused<T>(
             ErrorCode.Compacted,

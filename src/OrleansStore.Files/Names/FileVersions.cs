@@ -1,6 +1,7 @@
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Records;
 using OrleansStore.Placement.Hashing;
+using OrleansStore.Service;
 
 namespace OrleansStore.Files.Names;
 

@@ -1,4 +1,5 @@
 using OrleansStore.Files.Contents;
+using OrleansStore.Service;
 
 namespace OrleansStore.Files.Names;
 

@@ -1,4 +1,5 @@
 using OrleansStore.Files.Contents;
+using OrleansStore.Service;
 using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Files.Requests;

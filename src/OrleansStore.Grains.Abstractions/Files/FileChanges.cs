@@ -50,6 +50,6 @@ internal sealed record DeleteFile(string Path, TermsMessage Terms) : RouterReque
 [GenerateSerializer, Immutable, Alias("orleansstore.delete-files")]
 internal sealed record DeleteFiles(PrefixDeletion Deletion) : RouterRequest<PrefixDeletionResult>;
 
-/// <summary>Performs a transaction that has compares or steps on files. A silo of release 0.2 would take them for those on records.</summary>
+/// <summary>Performs a transaction that has compares or steps on files.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.commit-files")]
 internal sealed record CommitFiles(Transaction Transaction, RequestIdentity Identity) : RouterRequest<WriteResult>;

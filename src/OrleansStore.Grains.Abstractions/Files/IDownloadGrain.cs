@@ -8,13 +8,13 @@ internal interface IDownloadGrain : IGrainWithGuidKey
 {
     /// <summary>Opens the file, and returns its description. The token is null for the anonymous user.</summary>
     [Alias("open")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [ResponseTimeout(IRouterGrain.AnswerTimeout)]
     [return: Immutable]
     ValueTask<RouterAnswer<FileContent>> OpenAsync(SecretToken? token, string keyspace, [Immutable] ReadFile read, TimeSpan timeout);
 
     /// <summary>Returns the next batch, which is empty at the end.</summary>
     [Alias("next")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [ResponseTimeout(IRouterGrain.AnswerTimeout)]
     [return: Immutable]
     ValueTask<RouterAnswer<FileContent>> NextAsync();
 

@@ -10,13 +10,13 @@ internal interface IUploadGrain : IGrainWithGuidKey
 {
     /// <summary>Starts the request, whose body has only its first batch. The token is null for the anonymous user.</summary>
     [Alias("begin")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [ResponseTimeout(IRouterGrain.AnswerTimeout)]
     [return: Immutable]
     ValueTask<RouterAnswer<FileOutcome>> BeginAsync(SecretToken? token, string keyspace, [Immutable] RouterRequest<FileOutcome> write, TimeSpan timeout);
 
     /// <summary>Delivers the next batch if the last outcome <see cref="FileOutcome.WantsBytes"/>, or else an empty one, and waits for progress.</summary>
     [Alias("continue")]
-    [ResponseTimeout(RouterLimits.ResponseTimeout)]
+    [ResponseTimeout(IRouterGrain.AnswerTimeout)]
     [return: Immutable]
     ValueTask<RouterAnswer<FileOutcome>> ContinueAsync([Immutable] ReadOnlyMemory<byte>[] batch);
 }

@@ -5,18 +5,6 @@ namespace OrleansStore.Grains.Abstractions.Requests;
 internal sealed record GrantLease(UInt128 Id, TimeSpan TimeToLive, RequestIdentity Identity) : RouterRequest<GrantedLease>
 {
     public LeaseId Lease => new(Id);
-
-    internal override async ValueTask<RouterAnswer<GrantedLease>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout)
-    {
-        var answer = await router.WriteAsync(Transaction.Of(Operation.Grant(Lease, TimeToLive), Guard.NotExists(Lease.Key)), Identity, timeout);
-        return new RouterAnswer<GrantedLease>
-        {
-            Result = answer.Result is { } write ? new GrantedLease(write, Id) : null,
-            Refusal = answer.Refusal,
-            Detail = answer.Detail,
-            TransientError = answer.TransientError,
-        };
-    }
 }
 
 /// <summary>The result of a grant, and the id of the lease if it was applied.</summary>
@@ -28,9 +16,6 @@ internal sealed record GrantedLease(WriteResult Write, UInt128 Id);
 internal sealed record KeepLease(UInt128 Id) : RouterRequest<ReadResult>
 {
     public LeaseId Lease => new(Id);
-
-    internal override ValueTask<RouterAnswer<ReadResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        router.ReadAsync(Lease.KeepAliveKey, ReadConsistency.Linearizable, timeout);
 }
 
 /// <summary>Reads the state of a lease, which <see cref="LeaseState.Of"/> decodes.</summary>
@@ -38,9 +23,6 @@ internal sealed record KeepLease(UInt128 Id) : RouterRequest<ReadResult>
 internal sealed record GetLease(UInt128 Id) : RouterRequest<ReadResult>
 {
     public LeaseId Lease => new(Id);
-
-    internal override ValueTask<RouterAnswer<ReadResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        router.ReadAsync(Lease.StateKey, ReadConsistency.Linearizable, timeout);
 }
 
 /// <summary>Ends a lease.</summary>
@@ -48,9 +30,6 @@ internal sealed record GetLease(UInt128 Id) : RouterRequest<ReadResult>
 internal sealed record RevokeLease(UInt128 Id, RequestIdentity Identity) : RouterRequest<WriteResult>
 {
     public LeaseId Lease => new(Id);
-
-    internal override ValueTask<RouterAnswer<WriteResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        router.WriteAsync(Transaction.Of(Operation.Delete(Lease.Key)), Identity, timeout);
 }
 
 /// <summary>Lists a page of leases. The position of the first page is empty.</summary>

@@ -3,38 +3,24 @@ namespace OrleansStore.Grains.Abstractions.Requests;
 /// <summary>Acquires a lock or joins its wait queue. The revision of the result is the fencing token.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.acquire-lock")]
 internal sealed record AcquireLock(StoreKey Name, ulong Nonce, TimeSpan TimeToLive, int Permits, bool Waits, byte[] Value, RequestIdentity Identity)
-    : RouterRequest<WriteResult>
-{
-    internal override ValueTask<RouterAnswer<WriteResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        router.WriteAsync(Transaction.Of(Operation.Lock(new LockToken(Name, Revision.None, Nonce), TimeToLive, Permits, Waits, Value)), Identity, timeout);
-}
+    : RouterRequest<WriteResult>;
 
 /// <summary>Keeps a lock or a queue entry alive. The result of a waiter has a <see cref="ReadResult.RetryAfter"/>.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.keep-lock")]
 internal sealed record KeepLock(StoreKey Name, Revision Fence, ulong Nonce) : RouterRequest<ReadResult>
 {
     public LockToken Token => new(Name, Fence, Nonce);
-
-    internal override ValueTask<RouterAnswer<ReadResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        router.ReadAsync(Token.Key, ReadConsistency.Linearizable, timeout);
 }
 
 /// <summary>Reads the state of a lock, which <see cref="LockState.Of"/> decodes.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.get-lock")]
-internal sealed record GetLock(StoreKey Name) : RouterRequest<ReadResult>
-{
-    internal override ValueTask<RouterAnswer<ReadResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        router.ReadAsync(LockToken.KeyOf(Name), ReadConsistency.Linearizable, timeout);
-}
+internal sealed record GetLock(StoreKey Name) : RouterRequest<ReadResult>;
 
 /// <summary>Releases a lock, or leaves its wait queue.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.release-lock")]
 internal sealed record ReleaseLock(StoreKey Name, Revision Fence, ulong Nonce, RequestIdentity Identity) : RouterRequest<WriteResult>
 {
     public LockToken Token => new(Name, Fence, Nonce);
-
-    internal override ValueTask<RouterAnswer<WriteResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        router.WriteAsync(Transaction.Of(Operation.Delete(Token.Key)), Identity, timeout);
 }
 
 /// <summary>Lists a page of the locks whose names have a prefix. The position of the first page is empty.</summary>

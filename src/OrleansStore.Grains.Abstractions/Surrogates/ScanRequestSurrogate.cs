@@ -37,11 +37,9 @@ internal struct ScanRequestSurrogate
     [Id(10)]
     public bool ShowsDeleted;
 
-    // An older silo skips this field, and then fails the scan if there is a gap.
     [Id(11)]
     public bool AllowsGaps;
 
-    // An older silo skips this field. The client detects that by ScanAnswer.IsDescending.
     [Id(12)]
     public bool IsDescending;
 }

@@ -25,7 +25,6 @@ internal struct TransactionSurrogate
     [Id(5)]
     public string?[]? Keyspaces;
 
-    // An older silo skips this field, and waits for the revision.
     [Id(6)]
     public bool OmitsRevision;
 }

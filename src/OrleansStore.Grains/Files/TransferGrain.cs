@@ -22,8 +22,7 @@ internal abstract class TransferGrain(IStoreRouter router, ClusterClientGate gat
     /// <summary>Frees what the transfer holds. No call is running.</summary>
     protected abstract Task ReleaseAsync();
 
-    protected IStoreRouter RouterFor(SecretToken? token, string keyspace) =>
-        token is null ? router.InKeyspace(keyspace) : router.InKeyspace(keyspace).WithToken(token.Reveal());
+    protected IStoreRouter RouterFor(SecretToken? token, string keyspace) => (token ?? SecretToken.None).BindTo(router.InKeyspace(keyspace));
 
     /// <summary>Restarts the idle timeout. Deactivation waits for a call that is running.</summary>
     protected void KeepAlive()

@@ -26,7 +26,7 @@ internal sealed class AnswerLimit(CallMemory memory) : IIncomingGrainCallFilter
     private readonly ClientBacklogs _backlogs = new(() => memory.Plan.ResponseBytes);
 
     public Task Invoke(IIncomingGrainCallContext context) =>
-        context.Grain is RouterCalls or TokenRouterGrain or EnvelopeGrain or DownloadGrain && ClusterClientGate.IsFromClusterClient(context)
+        context.Grain is RouterGrain or DownloadGrain && ClusterClientGate.IsFromClusterClient(context)
             ? LimitAsync(context)
             : context.Invoke();
 

@@ -14,10 +14,12 @@ namespace OrleansStore.Grains.Routing;
 
 /// <summary>The front for grains. It translates their calls into requests to this silo's pipeline, and returns caller errors as values.</summary>
 /// <param name="engine">The store of this silo.</param>
-/// <param name="keyspace">The keyspace; null for the default one.</param>
+/// <param name="keyspace">The name of the keyspace.</param>
 /// <param name="credential">The caller's token; null for none.</param>
-internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCredential? credential) : IStoreRouter
+internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCredential? credential) : IStoreRouter
 {
+    private const string DefaultKeyspace = global::OrleansStore.Placement.Keyspace.DefaultName;
+
     // The results of a silo that has not started its store yet. They are values because our exceptions lose their type when they cross a process boundary.
     private static readonly ReadResult NoRead = new(ReadStatus.Unavailable, null, Revision.None, LogIndex.None);
     private static readonly WriteResult NoWrite = new(WriteStatus.Unavailable, Revision.None);
@@ -32,11 +34,11 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
     private static readonly ReadTerms Tracked = new();
 
     public LocalRouter(StoreEngine engine)
-        : this(engine, keyspace: null, credential: null)
+        : this(engine, DefaultKeyspace, credential: null)
     {
     }
 
-    public string KeyspaceName => keyspace ?? global::OrleansStore.Placement.Keyspace.DefaultName;
+    public string KeyspaceName => keyspace;
 
     public IStoreRouter InKeyspace(string name) => new LocalRouter(engine, name, credential);
 
@@ -59,13 +61,13 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         RunAsync(new CommitRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
-        RunAsync(PageRequestOf(request), timeout, terms: null, reply => PageOf(reply, request.IsDescending), NoPage);
+        RunAsync(PageRequestOf(request), timeout, terms: null, PageOf, NoPage);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout)
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(terms);
-        return RunAsync(PageRequestOf(request.At(terms.Consistency)), timeout, terms, reply => PageOf(reply, request.IsDescending), NoPage);
+        return RunAsync(PageRequestOf(request.At(terms.Consistency)), timeout, terms, PageOf, NoPage);
     }
 
     public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
@@ -244,7 +246,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         WithoutBucket(new CountedRecords(PageOf(reply with { Records = [] }).Result, reply.Totals?.Count ?? 0, reply.CountedAt));
 
     // A scan answer cannot report a gap, so a page with lost buckets counts as not served.
-    private static StoreReply<ScanAnswer> PageOf(ScanReply reply, bool isDescending = false) => WithoutBucket(reply.LostBuckets > 0 ? NoPage : new ScanAnswer
+    private static StoreReply<ScanAnswer> PageOf(ScanReply reply) => WithoutBucket(reply.LostBuckets > 0 ? NoPage : new ScanAnswer
     {
         Status = reply.Status,
         Records = reply.Records,
@@ -253,7 +255,6 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         OldestRevision = reply.Oldest.Revision,
         OldestTime = reply.Gap?.CompleteSince ?? reply.Oldest.Time,
         IncompleteBuckets = reply.Gap?.Buckets ?? 0,
-        IsDescending = isDescending,
     });
 
     /// <summary>Authenticates the caller and opens the keyspace. A caller that is refused does not learn whether the keyspace exists.</summary>
@@ -263,7 +264,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         var caller = credential is null ? GrainCredential.WithoutToken(access) : await credential.AuthenticateAsync(access.Authenticator, timeout);
         var context = new RequestContext(timeout, caller);
         await store.RequireEntryAsync(operation, KeyspaceName, context, CancellationToken.None);
-        return (keyspace is null ? store : await store.OpenKeyspaceAsync(keyspace, CancellationToken.None), context);
+        return (keyspace == DefaultKeyspace ? store : await store.OpenKeyspaceAsync(keyspace, CancellationToken.None), context);
     }
 
     /// <exception cref="ArgumentException">The position in the terms is invalid.</exception>
@@ -279,7 +280,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
     private static RouterAnswer<T>? AnswerTo<T>(Exception reason, T notServed)
         where T : class => reason switch
     {
-        // Not a refusal, which a client of release 0.2 would not retry.
+        // Not a refusal, which a client would not retry.
         StoreException { Code: ErrorCode.AccessStale } => new() { Result = notServed, TransientError = ErrorCode.AccessStale, Detail = reason.Message },
         StoreException { IsTransient: true } => new RouterAnswer<T> { Result = notServed },
         StoreException refused => new RouterAnswer<T> { Refusal = refused.Code, Detail = refused.Message },

@@ -16,7 +16,7 @@ internal sealed class RequestLimit(CallMemory memory) : IIncomingGrainCallFilter
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
-        if (context.Grain is RouterCalls or TokenRouterGrain or EnvelopeGrain or UploadGrain && ClusterClientGate.IsFromClusterClient(context))
+        if (context.Grain is RouterGrain or UploadGrain && ClusterClientGate.IsFromClusterClient(context))
         {
             for (var i = 0; i < context.Request.GetArgumentCount(); i++)
             {

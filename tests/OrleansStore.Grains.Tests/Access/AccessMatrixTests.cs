@@ -33,12 +33,9 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
         ["ReadAsync"] = Readers,
-        ["ReadOnTermsAsync"] = Readers,
         ["ScanAsync"] = Readers,
-        ["ScanOnTermsAsync"] = Readers,
         ["CountRecords"] = Readers,
         ["WatchAsync"] = Readers,
-        ["WatchInAsync"] = Readers,
         ["WriteAsync"] = Owners,
         ["DeletePrefixAsync"] = Owners,
         ["GetOutcomeAsync"] = Owners,
@@ -83,10 +80,8 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
     private static readonly ErrorCode?[] FileResults =
         [null, ErrorCode.NotFound, ErrorCode.UploadNotFound, ErrorCode.Compacted, ErrorCode.PreconditionFailed, ErrorCode.FileChanged];
 
-    private static readonly Type[] WithToken =
-        [typeof(ITokenRouterGrain), typeof(ITokenWatchGrain), typeof(IUploadGrain), typeof(IDownloadGrain), typeof(IStoreRouter)];
+    private static readonly Type[] ForClients = [typeof(IRouterGrain), typeof(IWatchGrain), typeof(IUploadGrain), typeof(IDownloadGrain), typeof(IStoreRouter)];
 
-    private static readonly Type[] WithoutToken = [typeof(IRouterGrain), typeof(IKeyspaceRouterGrain), typeof(IEnvelopeGrain), typeof(IWatchGrain)];
     private static readonly Type[] OnlyForSilos =
     [
         typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain), typeof(IBackupGrain),
@@ -160,21 +155,21 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
             return Served;
         }
 
-        return !Allowed.TryGetValue(call.Operation, out var users) || !WithToken.Concat(WithoutToken).Contains(call.Interface) ? "a declared expectation"
-            : caller is None or Wrong || WithoutToken.Contains(call.Interface) ? nameof(ErrorCode.Unauthenticated)
+        return !Allowed.TryGetValue(call.Operation, out var users) || !ForClients.Contains(call.Interface) ? "a declared expectation"
+            : caller is None or Wrong ? nameof(ErrorCode.Unauthenticated)
             : users.Contains(caller) ? Served
             : nameof(ErrorCode.Forbidden);
     }
 
     private async Task<string> RunAsync(GrainCall call, string caller, string? token, bool isInSilo, LeaseId lease, string upload)
     {
-        if (!WithToken.Contains(call.Interface))
+        if (token is null)
         {
-            // These methods take no token. Naming the user must not replace one.
-            StoreCaller.Set(caller, "Bearer");
+            // Naming a user must not replace the token.
+            StoreCaller.Set("administrator", "Bearer");
         }
 
-        var result = call.InvokeAsync(TargetOf(call, token, isInSilo), token ?? string.Empty, lease, upload);
+        var result = call.InvokeAsync(TargetOf(call, token, isInSilo), token, lease, upload);
         if (OnlyForSilos.Contains(call.Interface))
         {
             // The arguments mean nothing to the replica, so a call that gets through may fail in another way.
@@ -192,7 +187,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         // The calls run concurrently and share one upload, so the store may ask for a retry.
         for (var retries = 0; retries < 10 && !IsForPeers(call) && GrainCall.ErrorOf(answer) is ErrorCode.Throttled; retries++)
         {
-            answer = await call.InvokeAsync(TargetOf(call, token, isInSilo), token ?? string.Empty, lease, upload);
+            answer = await call.InvokeAsync(TargetOf(call, token, isInSilo), token, lease, upload);
         }
 
         return !IsForPeers(call) ? FileResults.Contains(GrainCall.ErrorOf(answer)) ? Served : $"{GrainCall.ErrorOf(answer)}"

@@ -54,17 +54,17 @@ public sealed class ClusterClientGateTests(ProtectedCluster cluster)
     {
         var (key, token) = (Guid.NewGuid(), new SecretToken(cluster.Tokens["reader"]));
         var (request, silo) = (WatchRequest.ForKey("a/private"), cluster.Silo.GetRequiredService<IGrainFactory>());
-        await using var events = silo.GetGrain<ITokenWatchGrain>(key).WatchAsync(token, "default", request).GetAsyncEnumerator();
+        await using var events = silo.GetGrain<IWatchGrain>(key).WatchAsync(token, "default", request).GetAsyncEnumerator();
         Assert.True(await events.MoveNextAsync());
 
-        var foreign = cluster.Client.GetGrain<ITokenWatchGrain>(key);
+        var foreign = cluster.Client.GetGrain<IWatchGrain>(key);
         await Assert.ThrowsAsync<UnauthorizedAccessException>(async () => await foreign.WatchAsync(token, "default", request).FirstAsync());
         await Assert.ThrowsAsync<UnauthorizedAccessException>(async () => await foreign.AsReference<IGrainManagementExtension>().DeactivateOnIdle());
         await Assert.ThrowsAsync<UnauthorizedAccessException>(async () =>
             await foreign.AsReference<IAsyncEnumerableGrainExtension>().DisposeAsync(Guid.NewGuid()));
 
         // Code in a silo reaches the grain, but gets a watch of its own, by its own token.
-        var second = await silo.GetGrain<ITokenWatchGrain>(key).WatchAsync(new SecretToken("malformed"), "default", request).Take(2).ToListAsync();
+        var second = await silo.GetGrain<IWatchGrain>(key).WatchAsync(new SecretToken("malformed"), "default", request).Take(2).ToListAsync();
         Assert.Equal(ErrorCode.Unauthenticated, Assert.Single(second).Refusal);
 
         (await cluster.Store(isInSilo: true, cluster.Tokens["owner"]).PutTextAsync("a/private", "1")).ThrowIfNotApplied();

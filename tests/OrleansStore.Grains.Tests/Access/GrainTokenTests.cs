@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansStore.Client;
+using OrleansStore.Client.Orleans.Calls;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Service.Access.Audit;
 using OrleansStore.Service.Access.Changes;
@@ -49,11 +50,24 @@ public sealed class GrainTokenTests(ProtectedCluster cluster)
     }
 
     [Fact]
+    public async Task EmptyToken_IsInvalid_AndNotAnonymous()
+    {
+        var (router, key) = (new ClusterRouter(cluster.Client, TimeProvider.System), StoreKey.FromText("a/k"));
+
+        var without = await router.ReadAsync(key, ReadConsistency.Linearizable, Patience);
+        var empty = await router.WithToken(string.Empty).ReadAsync(key, ReadConsistency.Linearizable, Patience);
+
+        Assert.StartsWith("The request has no credential.", without.Detail, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.Unauthenticated, empty.Refusal);
+        Assert.NotEqual(without.Detail, empty.Detail);
+    }
+
+    [Fact]
     public async Task MissingToken_IsReported_BeforeAnInvalidRequest()
     {
-        var router = cluster.Client.GetGrain<IRouterGrain>(0);
+        var router = new ClusterRouter(cluster.Client, TimeProvider.System);
 
-        var answer = await router.ReadOnTermsAsync(StoreKey.FromText("a/k"), new ReadTerms { After = "not a position" }, TimeSpan.FromDays(1));
+        var answer = await router.ReadAsync(StoreKey.FromText("a/k"), new ReadTerms { After = "not a position" }, TimeSpan.FromDays(1));
 
         Assert.Equal(ErrorCode.Unauthenticated, answer.Refusal);
     }
@@ -173,7 +187,7 @@ public sealed class GrainTokenTests(ProtectedCluster cluster)
         var router = cluster.Silo.GetRequiredService<IStoreRouter>().WithToken(AccessTokens.Create());
 
         // An unknown token causes at most ten refreshes a second, so a call with this timeout soon gives up on one.
-        await Until.TrueAsync("a call gets an answer that every release retries", async () =>
+        await Until.TrueAsync("a call gets an answer that a client retries", async () =>
             await router.ReadAsync(StoreKey.FromText("a/k"), ReadConsistency.Linearizable, TimeSpan.FromMilliseconds(1))
                 is { TransientError: ErrorCode.AccessStale, Refusal: null, Result.Status: ReadStatus.Unavailable, Detail: not null });
     }
@@ -191,8 +205,8 @@ public sealed class GrainTokenTests(ProtectedCluster cluster)
         var refusal = await Assert.ThrowsAsync<StoreException>(async () => await cluster.Store(isInSilo: false, wrong).GetTextAsync("a/logged"));
         cluster.Leaks.IsRecording = false;
 
-        Assert.Contains(cluster.Leaks.Texts, text => text.StartsWith("log:", StringComparison.Ordinal) && Has(text, nameof(ITokenRouterGrain)));
-        Assert.Contains(cluster.Leaks.Texts, text => text.StartsWith("filter:", StringComparison.Ordinal) && Has(text, nameof(ITokenRouterGrain)));
+        Assert.Contains(cluster.Leaks.Texts, text => text.StartsWith("log:", StringComparison.Ordinal) && Has(text, nameof(IRouterGrain)));
+        Assert.Contains(cluster.Leaks.Texts, text => text.StartsWith("filter:", StringComparison.Ordinal) && Has(text, nameof(IRouterGrain)));
         var texts = cluster.Leaks.Texts.Concat(cluster.Audit.Select(entry => entry.ToString())).Append(refusal.ToString());
         Assert.DoesNotContain(texts, text => Has(text, token) || Has(text, wrong));
 
@@ -200,10 +214,9 @@ public sealed class GrainTokenTests(ProtectedCluster cluster)
     }
 
     [Fact]
-    public async Task LocksOfRelease02_AreReportedInModeAudit_AndRefusedInModeOn()
+    public async Task SystemRecordsOfLocks_AreReportedInModeAudit_AndRefusedInModeOn()
     {
-        // A client of release 0.2 has no envelope. It reads and writes the system records of locks itself.
-        var (router, key) = (cluster.Client.GetGrain<IRouterGrain>(0), LockToken.KeyOf(StoreKey.FromText("a/old")));
+        var (router, key) = (new ClusterRouter(cluster.Client, TimeProvider.System), LockToken.KeyOf(StoreKey.FromText("a/old")));
         var take = Transaction.Of(Operation.Lock(new LockToken(StoreKey.FromText("a/old"), Revision.None, 9), LongLife, 1, false, Array.Empty<byte>()));
 
         await cluster.InModeAsync(AccessMode.Audit, async () =>

@@ -20,6 +20,10 @@ internal sealed class ScriptedRouter(params Func<object>[] answers) : IStoreRout
     /// <summary>Answers watches.</summary>
     public Func<WatchRequest, CancellationToken, IAsyncEnumerable<RouterAnswer<WatchEvent>>>? Watch { get; init; }
 
+    public string KeyspaceName => "default";
+
+    public IStoreRouter InKeyspace(string name) => throw new NotSupportedException();
+
     public IStoreRouter WithToken(string token)
     {
         Tokens.Add(token);
@@ -41,6 +45,17 @@ internal sealed class ScriptedRouter(params Func<object>[] answers) : IStoreRout
 
     public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) =>
         Next<OutcomeResult>(timeout);
+
+    public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) => Next<ReadResult>(timeout);
+
+    public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) => Next<ScanAnswer>(timeout);
+
+    public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) => Next<PrefixDeletionResult>(timeout);
+
+    public ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) => Next<TimeSpan?[]>(timeout);
+
+    public ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
+        where TResult : class => Next<TResult>(timeout);
 
     private ValueTask<RouterAnswer<T>> Next<T>(TimeSpan timeout)
         where T : class

@@ -65,9 +65,9 @@ public sealed class WriteWindowTests
         List<Task<WriteOutcome>> Fill() => [.. Enumerable.Range(0, Fitting).Select(_ => _store.PutAsync("a", Large).AsTask())];
     }
 
-    private static OlderSiloTests.ScriptedProxy Fake(Type type, Func<MethodInfo, object?[], object> answer)
+    private static ScriptedProxy Fake(Type type, Func<MethodInfo, object?[], object> answer)
     {
-        var fake = (OlderSiloTests.ScriptedProxy)DispatchProxy.Create(type, typeof(OlderSiloTests.ScriptedProxy));
+        var fake = (ScriptedProxy)DispatchProxy.Create(type, typeof(ScriptedProxy));
         fake.Answer = answer;
         return fake;
     }
@@ -87,5 +87,12 @@ public sealed class WriteWindowTests
         }
 
         Assert.All(await all, static outcome => Assert.IsType<WriteOutcome.Applied>(outcome));
+    }
+
+    public class ScriptedProxy : DispatchProxy
+    {
+        public Func<MethodInfo, object?[], object>? Answer { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => Answer!(targetMethod!, args!);
     }
 }

@@ -51,7 +51,7 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         : grains.GetGrain(Interface, 0L);
 
     /// <summary>Makes the call, and returns its result or the first event of its stream.</summary>
-    public async Task<object?> InvokeAsync(object target, string token, LeaseId lease, string upload)
+    public async Task<object?> InvokeAsync(object target, string? token, LeaseId lease, string upload)
     {
         var call = Method.Invoke(target, [.. Method.GetParameters().Select(ValueOf)])!;
         if (call is IAsyncEnumerable<RouterAnswer<WatchEvent>> events)

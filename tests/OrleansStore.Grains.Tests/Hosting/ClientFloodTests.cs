@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Grains.Abstractions;
+using OrleansStore.Client.Orleans.Calls;
 using OrleansStore.Grains.Links;
 using OrleansStore.Grains.Tests.Harness;
 
@@ -47,13 +47,13 @@ public sealed class ClientFloodTests : IAsyncLifetime, IDisposable
     {
         await _store.PutAsync(Key(0), Value).ThrowIfNotApplied();
         await using var proxy = new TcpProxy(_port);
-        var router = (await ConnectAsync(proxy.Port)).GetGrain<IRouterGrain>(0);
+        var router = new ClusterRouter(await ConnectAsync(proxy.Port), TimeProvider.System);
         await router.ReadAsync(Key(0), ReadConsistency.Eventual, Patience);
 
         proxy.HoldBack();
-        var reads = Enumerable.Range(0, Callers).Select(_ => router.ReadAsync(Key(0), ReadConsistency.Eventual, Patience).AsTask()).ToList();
+        var reads = Enumerable.Range(0, Callers).Select(_ => router.ReadAsync(Key(0), ReadConsistency.Eventual, 2 * Patience).AsTask()).ToList();
         var transaction = new Transaction([], [Operation.Get(Key(0)), Operation.Increment("{k0}/count")]);
-        var writes = Enumerable.Range(0, 200).Select(_ => router.WriteAsync(transaction, default, Patience).AsTask()).ToList();
+        var writes = Enumerable.Range(0, 200).Select(_ => router.WriteAsync(transaction, default, 2 * Patience).AsTask()).ToList();
         await Until.TrueAsync("a hundred writes are applied", async () => await _store.GetTextAsync("{k0}/count") is { Length: 3 });
         Assert.True((await _store.GetAsync(Key(0)))!.Value.Span.SequenceEqual(Value));
         proxy.Release();
@@ -98,10 +98,10 @@ public sealed class ClientFloodTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Puts_AreAppliedOrRefused()
     {
-        var router = _grains.GetGrain<IRouterGrain>(0);
+        var router = new ClusterRouter(_grains, TimeProvider.System);
 
         var answers = await Task.WhenAll(Enumerable.Range(0, Callers / 2).Select(
-            number => router.WriteAsync(Transaction.Of(Operation.Put(Key(number), Value)), default, Patience).AsTask()));
+            number => router.WriteAsync(Transaction.Of(Operation.Put(Key(number), Value)), default, 2 * Patience).AsTask()));
 
         var statuses = answers.Select(static answer => answer.Result!.Status).ToHashSet();
         Assert.Contains(WriteStatus.Applied, statuses);

@@ -1,5 +1,6 @@
 using OrleansStore.Discovery;
 using OrleansStore.Discovery.Model;
+using OrleansStore.Service;
 using OrleansStore.Service.Requests;
 using static OrleansStore.Http.Tests.Services.RegistryFixture;
 
