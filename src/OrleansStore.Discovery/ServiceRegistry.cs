@@ -12,7 +12,6 @@ using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Peers;
-using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Work;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using OrleansStore.Contract;
 using OrleansStore.Contract.Multiplexing;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http;
 

@@ -3,7 +3,6 @@ using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service.Pipeline;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http;
 

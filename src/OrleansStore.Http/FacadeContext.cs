@@ -5,7 +5,6 @@ using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Fronts;
 using OrleansStore.Http.Replies;
 using OrleansStore.Service;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http;
 

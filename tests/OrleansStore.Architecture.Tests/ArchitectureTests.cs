@@ -54,6 +54,9 @@ public sealed class ArchitectureTests
     [Fact]
     public void Comments_CiteInvariantsByName() => AssertNone(DocumentRules.CheckInvariants(Files));
 
+    [Fact]
+    public void PictureOfAPut_NamesOnlyTypesOfTheCode() => AssertNone(DocumentRules.CheckPictureOfAPut(Files));
+
     // The quick tier leaves this out, because a developer's clone may have files of its own, such as a nuget.config.
     [Fact, Trait("Category", "Slow")]
     public void TopLevel_HoldsOnlyWhatIsAgreed() => AssertNone(TopLevelRule.Check(Repository.TopLevel));

@@ -88,6 +88,17 @@ internal static partial class DocumentRules
                 .Select(name => $"{file.Path} cites the invariant '{name}', which {DesignPage} does not have"));
     }
 
+    /// <summary>Every name in the design page's picture of a put is a type of the product.</summary>
+    public static IEnumerable<string> CheckPictureOfAPut(IReadOnlyList<RepositoryFile> files)
+    {
+        var design = files.SingleOrDefault(file => file.Path == DesignPage)?.Text ?? string.Empty;
+        var names = TypeName().Matches(PictureOfAPut().Match(design).Groups[1].Value).Select(match => match.Value).Distinct().ToList();
+        var sources = files.Where(file => file.IsIn("src", "client")).Select(file => file.Name).ToHashSet(StringComparer.Ordinal);
+        return names.Count == 0
+            ? [$"{DesignPage} has no picture of a put"]
+            : names.Where(name => !sources.Contains($"{name}.cs")).Select(name => $"The picture of a put in {DesignPage} names {name}, which has no file");
+    }
+
     private static IEnumerable<RepositoryFile> Pages(IEnumerable<RepositoryFile> files) =>
         files.Where(file => file.Name.EndsWith(".md", StringComparison.Ordinal));
 
@@ -154,6 +165,12 @@ internal static partial class DocumentRules
 
         return string.Join('/', parts);
     }
+
+    [GeneratedRegex(@"## One put[^`]*```mermaid([^`]*)```")]
+    private static partial Regex PictureOfAPut();
+
+    [GeneratedRegex(@"\bI?([A-Z][a-z]+){2,}\b")]
+    private static partial Regex TypeName();
 
     // Links to other sites have a scheme.
     [GeneratedRegex(@"\]\((?![a-z]+:)([^()\s]+)\)")]

@@ -162,6 +162,13 @@ public sealed class RulesCanFailTests
         Assert.Equal(errors, DocumentRules.CheckShellComments([File(path, text)]).Count());
 
     [Theory]
+    [InlineData("## One put\n```mermaid\nRouterGrain -- a call --> RouterGrain\n```", 0)]
+    [InlineData("## One put\n```mermaid\nRouterGrain --> OtherGrain\n```", 1)]
+    [InlineData("## One put", 1)]
+    public void PictureRule_RefusesUnknownNames_AndAMissingPicture(string page, int errors) =>
+        Assert.Equal(errors, DocumentRules.CheckPictureOfAPut([File("src/A/RouterGrain.cs"), File("infra/docs/design/README.md", page)]).Count());
+
+    [Theory]
     [InlineData("// Invariant \"exactly once\": a.", 0)]
     [InlineData("// Invariant: a.", 0)]
     [InlineData("/// a (invariant \"other\").", 1)]

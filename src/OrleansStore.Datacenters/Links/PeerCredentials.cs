@@ -4,7 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Service;
 using OrleansStore.Service.Certificates;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Datacenters.Links;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Placement;
-using OrleansStore.Service;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;

@@ -1,6 +1,5 @@
 using OrleansStore.Discovery.State;
 using OrleansStore.Service;
-using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Work;
 

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Listening;
 using OrleansStore.Service.Access;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Authentication;
 

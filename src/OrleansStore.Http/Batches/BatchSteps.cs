@@ -1,7 +1,6 @@
 using OrleansStore.Http.Problems;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
-using OrleansStore.Service.Requests;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Batches;

@@ -2,7 +2,6 @@ using System.Buffers;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
 using OrleansStore.Service.Admission;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Bodies;
 

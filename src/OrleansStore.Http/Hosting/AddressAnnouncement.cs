@@ -1,7 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Service;
-using OrleansStore.Service.Requests;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Hosting;

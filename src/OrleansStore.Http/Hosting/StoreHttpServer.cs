@@ -10,7 +10,6 @@ using OrleansStore.Http.Authentication;
 using OrleansStore.Http.Listening;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
-using OrleansStore.Service.Requests;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Http.Hosting;

@@ -9,7 +9,6 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Service;
 using OrleansStore.Service.Certificates;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Listening;
 

@@ -1,5 +1,3 @@
-using OrleansStore.Service.Requests;
-
 namespace OrleansStore.Http.Replies;
 
 /// <summary>Delays the refusals of a flooding flow. A caller that retries at once would otherwise use up the processors with refused requests.</summary>

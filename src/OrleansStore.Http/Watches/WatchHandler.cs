@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Watches;
 
