@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Consul.Calls;
-using OrleansStore.Service.Requests;
 using OrleansStore.Service.Requests.Access;
 
 namespace OrleansStore.Consul;

@@ -26,7 +26,6 @@ using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Requests;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Grains;

@@ -8,7 +8,6 @@ using OrleansStore.Http.Problems;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Consul.Calls;
 

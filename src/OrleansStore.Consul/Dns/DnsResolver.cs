@@ -6,7 +6,6 @@ using OrleansStore.Consul.Services;
 using OrleansStore.Discovery;
 using OrleansStore.Discovery.Model;
 using OrleansStore.Service;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Consul.Dns;
 

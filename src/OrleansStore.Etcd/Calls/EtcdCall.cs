@@ -5,7 +5,6 @@ using OrleansStore.Service;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Pipeline;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Etcd.Calls;
 

@@ -2,7 +2,6 @@ using Grpc.Core;
 using OrleansStore.Etcd.Calls;
 using OrleansStore.Etcd.KeyValues;
 using OrleansStore.Etcd.Protocol;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Etcd.Queues;
 

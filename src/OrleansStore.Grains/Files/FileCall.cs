@@ -8,7 +8,6 @@ using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Access;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
-using OrleansStore.Service.Requests;
 using RequestContext = OrleansStore.Service.RequestContext;
 
 namespace OrleansStore.Grains.Files;

@@ -11,7 +11,6 @@ using OrleansStore.S3.Targets;
 using OrleansStore.S3.Xml;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
-using OrleansStore.Service.Requests;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.S3.Exchanges;

@@ -1,6 +1,5 @@
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.S3.Lifecycle;
 

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using OrleansStore.Service;
+using OrleansStore.Service.Routing;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.Verification;
 
@@ -64,7 +65,7 @@ internal sealed class SimKeyspaceWatcher(SimCluster cluster, string name)
         }
     }
 
-    private async Task WatchAsync(IStoreService process, KeyspaceId keyspace, CancellationToken cancellationToken)
+    private async Task WatchAsync(StoreRouter process, KeyspaceId keyspace, CancellationToken cancellationToken)
     {
         var from = _token;
         var isStale = from is { } token && token.Keyspace != keyspace;
