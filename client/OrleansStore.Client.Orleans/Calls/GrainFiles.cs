@@ -191,12 +191,18 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
             client.Routers, request, static (router, message, time) => router.ExecuteAsync(message, time), static (_, result) => Attempt<T>.Answered(result),
             seen, Ticket: null);
 
-    private static ValueTask<T> SendAsync<T>(
+    private ValueTask<T> SendAsync<T>(
         RetryLoop retries, GrainAttempts<RouterRequest<T>, T, T> attempts, TimeSpan? timeout, CancellationToken cancellationToken)
         where T : class
     {
-        var sending = TimeSpan.FromSeconds(((attempts.State as IHasBody)?.Body.Length ?? 0) / SlowestBytesPerSecond);
-        return retries.RunAsync<GrainAttempts<RouterRequest<T>, T, T>, T>(
-            attempts, (timeout ?? retries.Options.Timeout) + sending, timeToLive: null, cancellationToken);
+        var length = (attempts.State as IHasBody)?.Body.Length ?? 0;
+        timeout = (timeout ?? retries.Options.Timeout) + TimeSpan.FromSeconds(length / SlowestBytesPerSecond);
+
+        // A long body has only one batch in flight at a time.
+        return client.Window is { } window && length >= WriteWindow.MinCountedBytes
+            ? window.RunAsync((int)Math.Min(length, FileBatches.BatchBytes), timeout, Send, cancellationToken)
+            : Send(timeout);
+
+        ValueTask<T> Send(TimeSpan? left) => retries.RunAsync<GrainAttempts<RouterRequest<T>, T, T>, T>(attempts, left, timeToLive: null, cancellationToken);
     }
 }

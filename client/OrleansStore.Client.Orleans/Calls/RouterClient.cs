@@ -13,6 +13,9 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries, Writ
 
     public RetryLoop Retries => retries;
 
+    /// <summary>The limit on the bytes in flight; null for the router of this silo, which gets no message.</summary>
+    public WriteWindow? Window => window;
+
     /// <summary>Returns the client of another keyspace, which shares the limit on the bytes in flight.</summary>
     public RouterClient InKeyspace(string name) => new(routers.InKeyspace(name), retries, window);
 

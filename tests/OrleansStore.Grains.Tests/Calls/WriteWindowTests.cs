@@ -3,6 +3,7 @@ using System.Reflection;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
 
 namespace OrleansStore.Grains.Tests.Calls;
 
@@ -19,12 +20,20 @@ public sealed class WriteWindowTests
     };
 
     private readonly ConcurrentQueue<TaskCompletionSource<RouterAnswer<WriteResult>>> _sent = new();
+    private readonly TaskCompletionSource<RouterAnswer<FileOutcome>> _fileAnswer = new();
     private readonly GrainStore _store;
+    private int _sentFiles;
 
     public WriteWindowTests()
     {
-        var grains = Fake(typeof(IGrainFactory), (getGrain, _) => Fake(getGrain.ReturnType, (_, _) =>
+        var grains = Fake(typeof(IGrainFactory), (getGrain, _) => Fake(getGrain.ReturnType, (method, _) =>
         {
+            if (method.ReturnType == typeof(ValueTask<RouterAnswer<FileOutcome>>))
+            {
+                Interlocked.Increment(ref _sentFiles);
+                return new ValueTask<RouterAnswer<FileOutcome>>(_fileAnswer.Task);
+            }
+
             TaskCompletionSource<RouterAnswer<WriteResult>> answer = new();
             _sent.Enqueue(answer);
             return new ValueTask<RouterAnswer<WriteResult>>(answer.Task);
@@ -42,6 +51,23 @@ public sealed class WriteWindowTests
         Assert.Equal(Fitting + 1, _sent.Count);
 
         await AnswerAsync(writes);
+    }
+
+    [Theory]
+    [InlineData(1 << 20)]
+    [InlineData(3 << 20)]
+    public async Task WritesOfFiles_ShareTheWindow_WithOneBatchEach(int length)
+    {
+        var bytes = new byte[length];
+        var files = Enumerable.Range(0, 2 * Fitting).Select(_ => _store.Files.WriteAsync("a", bytes).AsTask()).ToList();
+        var put = _store.PutAsync("a", Large).AsTask();
+        Assert.Equal((Fitting, 0), (_sentFiles, _sent.Count));
+
+        _fileAnswer.SetResult(new() { Refusal = ErrorCode.Forbidden, Detail = "No." });
+
+        await AnswerAsync([put]);
+        await Assert.ThrowsAsync<StoreException>(() => Task.WhenAll(files));
+        Assert.Equal(2 * Fitting, _sentFiles);
     }
 
     [Fact]
