@@ -106,7 +106,9 @@ public sealed class KeyspaceTests
         Assert.True(moved.HasChanged, "buckets may be elsewhere than the map says: some must move");
         Assert.Equal(4, PrimariesOf(drained).Length);
         Assert.Equal(DatacenterId.None, drained.Without(new DatacenterId(5)).Keyspaces[0].Primary);
-        Assert.False(Topologies.Create(64, 3, 1, 1, 1).Add("a", One).ChangeKeyspace("a", new DatacenterId(2), null, null).HasChanged, "all hold everything: nothing moves");
+        Assert.False(
+            Topologies.Create(64, 3, 1, 1, 1).Add("a", One).ChangeKeyspace("a", new DatacenterId(2), null, null).HasChanged,
+            "all hold everything: nothing moves");
 
         static DatacenterId[] PrimariesOf(Topology topology)
         {

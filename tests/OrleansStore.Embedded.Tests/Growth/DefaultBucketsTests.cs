@@ -81,7 +81,8 @@ public sealed class DefaultBucketsTests
         store.Configure(3, static own => own with { BucketCount = 64 });
         store.Replace(3);
 
-        store.RunUntil(() => store.Find(3)?.Store.NotReadyReason?.Contains($"the store was created with --buckets {setting}", StringComparison.Ordinal) == true);
+        store.RunUntil(
+            () => store.Find(3)?.Store.NotReadyReason?.Contains($"the store was created with --buckets {setting}", StringComparison.Ordinal) == true);
     }
 
     private static VirtualCluster CreateFilled(int? buckets)
