@@ -71,7 +71,7 @@ internal static class CliApplication
     private static async Task<int> InvokeAsync(IReadOnlyList<string> arguments, CliHost host, CancellationToken cancellationToken)
     {
         var root = CreateRoot(host);
-        var parsed = root.Parse(CommandGroup.MoveSubcommandFirst(root, Translate(root, arguments)), Parsing);
+        var parsed = root.Parse(Translate(root, arguments), Parsing);
         using var output = new StreamWriter(host.Output, leaveOpen: true);
         if (parsed is { CommandResult.Command: RootCommand, UnmatchedTokens.Count: 0, Errors.Count: 1, Action: ParseErrorAction })
         {

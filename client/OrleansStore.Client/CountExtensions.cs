@@ -7,7 +7,7 @@ namespace OrleansStore.Client;
 public static class CountExtensions
 {
     /// <summary>Counts the records that a scan with the same options would return. The cost does not depend on their number.</summary>
-    /// <remarks>Like a scan, a count over several buckets is not a snapshot. It needs a store whose upgrade to release 0.3 is finalized.</remarks>
+    /// <remarks>Like a scan, a count over several buckets is not a snapshot.</remarks>
     /// <param name="store">The store.</param>
     /// <param name="options">The range, the moment, the consistency level and the timeout.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

@@ -36,7 +36,6 @@ public sealed record ScanOptions : CallOptions
     public int? Limit { get; init => field = value is { } limit ? Arguments.InRange(limit, 1, int.MaxValue, nameof(Limit)) : null; }
 
     /// <summary>Whether the scan begins with the highest key. <see cref="Start"/> remains the lower bound, and <see cref="End"/> the upper one.</summary>
-    /// <remarks>Until the upgrade to release 0.6 is finalized, such a scan fails with a <see cref="StoreException"/>.</remarks>
     public bool Descending { get; init; }
 
     /// <summary>Whether values come with the records. Default true.</summary>

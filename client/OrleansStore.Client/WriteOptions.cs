@@ -33,7 +33,7 @@ public sealed record WriteOptions : CallOptions
     /// <summary>Whether the result may have <see cref="Revision.None"/> in place of the revision, if that makes the write faster.</summary>
     /// <remarks>
     /// It saves one of two round trips if the write changes one bucket under a lock or condition of another. The write is as durable and as visible as
-    /// without it. Transactions with files and servers before release 0.6 ignore this option.
+    /// without it. Transactions with files ignore this option.
     /// </remarks>
     public bool OmitRevision { get; init; }
 

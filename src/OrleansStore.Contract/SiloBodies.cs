@@ -19,7 +19,7 @@ internal sealed record SilosAnswer(string Datacenter, IReadOnlyList<double> Boun
 /// <param name="Protection">Its protection, release and memory. Release 0.3 does not report them.</param>
 /// <param name="Workers">Its background work. Release 0.3 does not report it.</param>
 /// <param name="Tables">Its records on disk, unless its release or its storage keeps all of them in memory.</param>
-/// <param name="Flows">Its 32 heaviest callers of the last 30 seconds. Releases before 0.5 do not report them.</param>
+/// <param name="Flows">Its 32 heaviest callers of the last 30 seconds.</param>
 internal sealed record SiloEntry(
     string Datacenter, string Silo, long UptimeMs, bool Ready, IReadOnlyList<ReasonEntry> Reasons, IReadOnlyList<SiloLinkEntry> Links,
     IReadOnlyList<long> Reads, IReadOnlyList<long> Writes, long Failed, ProtectionEntry? Protection = null, IReadOnlyList<WorkerEntry>? Workers = null,

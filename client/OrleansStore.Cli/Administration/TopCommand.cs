@@ -26,11 +26,6 @@ internal sealed class TopCommand(CommandRunner runner) : CliCommand(
             throw client.Refusal ?? new StoreException(ErrorCode.Unavailable, $"No datacenter reports its load.{reasons}");
         }
 
-        foreach (var silo in silos.Where(static silo => silo.Flows is null))
-        {
-            session.Notify($"ostore: {silo.Silo} runs an older release, which does not report its callers.");
-        }
-
         var flows = silos.SelectMany(static silo => silo.Flows ?? [])
             .Where(flow => session.Keyspace is null || flow.Keyspace == session.Keyspace)
             .GroupBy(static flow => (flow.Keyspace, flow.User), static (_, parts) => parts.Aggregate(Sum))

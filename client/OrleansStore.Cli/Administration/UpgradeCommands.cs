@@ -38,8 +38,7 @@ internal sealed class UpgradeCommands : CommandGroup
         var table = new TextTable("datacenter", "release", "#supported level", "#data level");
         foreach (var datacenter in version.Datacenters)
         {
-            var release = datacenter.Release ?? (datacenter.KnownLevel is null ? "?" : "older release");
-            table.Add(datacenter.Name, release, $"{datacenter.KnownLevel}", $"{datacenter.DataLevel}");
+            table.Add(datacenter.Name, datacenter.Release ?? "?", $"{datacenter.KnownLevel}", $"{datacenter.DataLevel}");
         }
 
         return session.WriteResult(result, AdministrationJson.Default.UpgradeOutput, [.. Summary(version), "", .. table.Lines()]);

@@ -8,18 +8,8 @@ namespace OrleansStore.Cli.Backups;
 /// <summary>Reads backups through a store, from one of its targets or from all.</summary>
 internal sealed class StoreSource(CliSession session, string? target) : IBackupSource
 {
-    public async Task<BackupsAnswer> ListAsync(int limit, bool isFolded, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await session.Connection.Backups.RunAsync(BackupCalls.List(target, limit, isFolded), session.BulkTimeout, cancellationToken);
-        }
-        catch (StoreException refusal) when (isFolded && refusal.Code == ErrorCode.BadRequest)
-        {
-            // An older release does not know the parameter.
-            return await ListAsync(limit, isFolded: false, cancellationToken);
-        }
-    }
+    public async Task<BackupsAnswer> ListAsync(int limit, bool isFolded, CancellationToken cancellationToken) =>
+        await session.Connection.Backups.RunAsync(BackupCalls.List(target, limit, isFolded), session.BulkTimeout, cancellationToken);
 
     /// <summary>Returns the backup for a time, and tells the user which one it is.</summary>
     public async Task<BackupEntry> FindAsync(DateTimeOffset time, string? keyspace, CancellationToken cancellationToken)

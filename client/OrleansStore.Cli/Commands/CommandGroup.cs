@@ -14,25 +14,6 @@ internal abstract class CommandGroup(CommandRunner runner, string name, string h
 {
     public override IEnumerable<string> Examples => Subcommands.OfType<DocumentedCommand>().Select(static command => command.Examples.First());
 
-    /// <summary>
-    /// Moves a subcommand directly behind its group, so that its options may come first, as in <c>datacenter --weight 2 add dc4</c>. Any other command
-    /// line keeps its meaning.
-    /// </summary>
-    public static IReadOnlyList<string> MoveSubcommandFirst(Command root, IReadOnlyList<string> arguments)
-    {
-        List<string> words = [.. arguments];
-        var groupAt = SkipOptions(root, words, 0);
-        if (root.Subcommands.FirstOrDefault(command => command.Name == words.ElementAtOrDefault(groupAt)) is not CommandGroup group)
-        {
-            return arguments;
-        }
-
-        var commandAt = SkipOptions(group, words, groupAt + 1);
-        return group.Subcommands.Any(command => command.Name == words.ElementAtOrDefault(commandAt))
-            ? [.. words[..(groupAt + 1)], words[commandAt], .. words[(groupAt + 1)..commandAt], .. words[(commandAt + 1)..]]
-            : arguments;
-    }
-
     /// <summary>Adds a subcommand.</summary>
     /// <param name="command">The word that selects it.</param>
     /// <param name="commandHelp">A one-line summary. Any further lines are details, which only its own help shows.</param>
@@ -47,42 +28,20 @@ internal abstract class CommandGroup(CommandRunner runner, string name, string h
         this.AddAll([.. subcommand.Options.ExceptBy(Options.Select(static option => option.Name), static option => option.Name).Select(CreateHiddenCopy)]);
     }
 
-    /// <summary>Returns the index of the first word from <paramref name="at"/> on that is neither an option nor the value of one.</summary>
-    private static int SkipOptions(Command command, List<string> words, int at)
-    {
-        for (; at < words.Count && words[at].StartsWith('-'); at++)
-        {
-            var option = command.AllOptions().FirstOrDefault(option => option.Name == words[at] || option.Aliases.Contains(words[at]));
-            if (option is Option<bool> { Hidden: true } && !bool.TryParse(words.ElementAtOrDefault(at + 1), out _))
-            {
-                // After the move, the flag would take a name such as "false" for its value.
-                words[at] += "=true";
-            }
-            else if (option is { Arity.MaximumNumberOfValues: > 0 })
-            {
-                at++;
-            }
-        }
-
-        return at;
-    }
-
     private Option CreateHiddenCopy(Option option)
     {
         Option copy = option is Option<bool> ? new Option<bool>(option.Name) : new Option<string>(option.Name);
         (copy.Hidden, copy.Recursive) = (true, true);
-        copy.Validators.Add(RefuseUnlessOff);
+        copy.Validators.Add(Refuse);
         return copy;
     }
 
-    // A flag with the value false asks for nothing, so every subcommand accepts it.
-    private void RefuseUnlessOff(OptionResult result)
+    private void Refuse(OptionResult result)
     {
-        var isOff = result is { Option: Option<bool>, Tokens: [var value] } && bool.TryParse(value.Value, out var isOn) && !isOn;
-        if (!result.Implicit && !isOff)
+        if (!result.Implicit)
         {
             var owners = Subcommands.Where(command => command.Options.Any(option => option.Name == result.Option.Name));
-            result.AddError($"{result.Option.Name} can only be used with {string.Join(", ", owners.Select(command => $"`{PathOf(command)}`"))}.");
+            result.AddError($"{result.Option.Name} can only be used after {string.Join(", ", owners.Select(command => $"`{PathOf(command)}`"))}.");
         }
     }
 

@@ -74,7 +74,7 @@ internal sealed class ExplainCommands : CommandGroup
             session.WriteResult(new ExplainOutput(result, recorder.Hops), ExplainJson.Default.ExplainOutput, [result, .. HopTree.Lines(recorder.Hops)]);
             if (recorder.LacksServerHops)
             {
-                session.Notify("ostore: The server did not report its hops. That needs release 0.3 or later, and in access mode on the right monitor.");
+                session.Notify("ostore: The server did not report its hops. In access mode on, that needs the right monitor.");
             }
         }
     }

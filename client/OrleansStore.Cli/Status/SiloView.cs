@@ -9,7 +9,7 @@ namespace OrleansStore.Cli.Status;
 /// <param name="Datacenter">Its datacenter.</param>
 /// <param name="Silo">Its name; null if the datacenter has sent no report.</param>
 /// <param name="Reasons">Its warnings, and the reasons why it is not ready.</param>
-/// <param name="Protection">Null if it has sent no report, or runs release 0.3.</param>
+/// <param name="Protection">Null if it has sent no report.</param>
 internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<ReasonEntry> Reasons, ProtectionEntry? Protection)
 {
     public IReadOnlyList<WorkerEntry> Workers { get; init; } = [];
@@ -46,7 +46,7 @@ internal sealed record SiloView(string Datacenter, string? Silo, IReadOnlyList<R
             var (name, own) = (view.Name, view.Protection);
             if (own is null)
             {
-                table.Add(name, "?", "?", "?", "?", "?", "?", view.HasReported ? "not reported by release 0.3" : "no report");
+                table.Add(name, "?", "?", "?", "?", "?", "?", "no report");
                 continue;
             }
 

@@ -51,7 +51,7 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
 
     /// <summary>Gets a resource from all endpoints concurrently.</summary>
     /// <param name="path">The path of the resource.</param>
-    /// <param name="isProbe">Whether the resource is a probe. A probe also has an answer with status 503, and an older release may lack it.</param>
+    /// <param name="isProbe">Whether the resource is a probe. A probe also has an answer with status 503.</param>
     /// <param name="cancellationToken">Ends the waiting with <see cref="OperationCanceledException"/>.</param>
     /// <returns>For each endpoint, its answer or the reason why it has none.</returns>
     public async Task<(Uri Endpoint, T? Answer, string? Problem)[]> GetAllAsync<T>(string path, bool isProbe, CancellationToken cancellationToken)
@@ -95,7 +95,6 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
             {
                 (HttpStatusCode.OK, _) or (HttpStatusCode.ServiceUnavailable, true) =>
                     (endpoint, ContractJson.Read<T>(await response.Content.ReadAsByteArrayAsync(cancellationToken)), null),
-                (HttpStatusCode.NotFound, true) => (endpoint, null, "runs an older release, which does not support this check"),
                 (HttpStatusCode.ServiceUnavailable, _) when Problem.TryRead(await response.Content.ReadAsByteArrayAsync(cancellationToken)) is { } problem =>
                     (endpoint, null, $"is unavailable: {problem.Detail.TrimEnd('.')}"),
                 _ => (endpoint, null, $"answers {(int)response.StatusCode}, so it does not seem to be a store"),

@@ -31,7 +31,8 @@ internal sealed class UndeleteRun(IStore store, UndeleteOptions options)
         }
         catch (StoreException compacted) when (compacted.Code == ErrorCode.Compacted)
         {
-            await ReadAcrossGapsAsync(scan, compacted, cancellationToken).ConfigureAwait(true);
+            byte[] start = _lastKey is { } last ? [.. last.Bytes.Span, 0] : [];
+            await ReadAsync(scan with { Start = start, OnHistoryGap = Record }, cancellationToken).ConfigureAwait(true);
         }
 
         await RestoreFoundAsync(cancellationToken).ConfigureAwait(true);
@@ -41,20 +42,6 @@ internal sealed class UndeleteRun(IStore store, UndeleteOptions options)
                 ErrorCode.Compacted,
                 $"The history reaches back to {gap.CompleteSince} only in {gap.Buckets} buckets, so records that were deleted earlier may be missing. "
                 + $"{_outcome.Restored} records {(options.IsDryRun ? "can be" : "were")} restored.");
-    }
-
-    private async Task ReadAcrossGapsAsync(ScanOptions scan, StoreException compacted, CancellationToken cancellationToken)
-    {
-        try
-        {
-            byte[] start = _lastKey is { } last ? [.. last.Bytes.Span, 0] : [];
-            await ReadAsync(scan with { Start = start, OnHistoryGap = Record }, cancellationToken).ConfigureAwait(true);
-        }
-        catch (StoreException e) when (e.Code == ErrorCode.BadRequest && _outcome.Gap is null)
-        {
-            // Releases before 0.3 refuse a scan that allows gaps.
-            throw new StoreException(ErrorCode.Compacted, compacted.Message, innerException: e);
-        }
     }
 
     private void Record(HistoryGap gap)

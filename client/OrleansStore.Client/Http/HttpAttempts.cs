@@ -109,7 +109,7 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
             if (seen is not null && attempt.Verdict == AttemptVerdict.Answered
                 && !(response.Headers.NonValidated.TryGetValues(HeaderNames.Position, out var position) && seen.TryAdd(position.ToString(), sent)))
             {
-                // A datacenter of an earlier release returns no position.
+                // A proxy may have dropped the position.
                 seen.Forget();
             }
 

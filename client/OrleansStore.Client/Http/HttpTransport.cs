@@ -69,11 +69,8 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         HttpLimits.Check(commit.Transaction);
         return _tickets.CommitAsync(commit.Options?.IdempotencyKey, commit.Options?.Timeout, (ticket, left) =>
         {
-            // Release 0.5 recognizes the preference for a permanent record only if it is the only one.
-            var omitsRevision = commit.Options is { OmitRevision: true };
-            var call = PutCall.TryCreate(commit.Transaction, ticket, mayPreferPermanence: environment.Keyspace is null && !omitsRevision)
-                ?? (WriteCall)new TransactionCall(commit.Transaction, ticket);
-            call.OmitsRevision = omitsRevision;
+            var call = PutCall.TryCreate(commit.Transaction, ticket) ?? (WriteCall)new TransactionCall(commit.Transaction, ticket);
+            call.OmitsRevision = commit.Options is { OmitRevision: true };
             return new HttpAttempts<WriteOutcome>(environment, call, commit.Options?.Seen).RunAsync(left, timeToLive: null, cancellationToken);
         }, commit.Transaction);
     }

@@ -3,9 +3,7 @@ using Orleans.Storage;
 namespace OrleansStore.Orleans.State;
 
 /// <summary>The subscriptions of a stream provider in a silo that also has a durable <c>PubSubStore</c>. Each record stays where it was found.</summary>
-/// <remarks>
-/// New records go to the <c>PubSubStore</c>, unless the provider already has records of its own. Silos of release 0.6 read only those, and may still run.
-/// </remarks>
+/// <remarks>New records go to the <c>PubSubStore</c>, unless the provider already has records of its own.</remarks>
 internal sealed class SubscriptionStorage(GrainStorage own, IGrainStorage pubSubStore) : IGrainStorage
 {
     // The ETag says where a record is, because it moves with a grain that migrates.

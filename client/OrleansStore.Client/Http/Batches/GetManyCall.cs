@@ -7,7 +7,7 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Batches;
 
-/// <summary>Reads many records. The result is null if an older server or a proxy refuses the route.</summary>
+/// <summary>Reads many records. The result is null if a proxy refuses the route.</summary>
 internal sealed class GetManyCall(StoreKey[] keys, ReadOptions options) : ReadCall<BatchedRead[]?>
 {
     private readonly byte[] _body = ContractJson.Write(new GetManyBody(keys));

@@ -137,7 +137,7 @@ internal sealed class PutManyCall(PutBatch batch, WriteTicket ticket) : StoreCal
         ErrorCode.PreconditionFailed => isOwn ? new PutResult(new WriteOutcome.PreconditionFailed(ticket.Id, failedGuard: 0)) : null,
         _ when WriteTicket.IsUnknown(mayBeUnderWay, error) => new PutResult(ticket.GiveUp(mayBeUnderWay, error)),
 
-        // A single put renews its token and its session, and works with an older server.
+        // A single put renews its token and its session, and passes a proxy that refuses the route of batches.
         ErrorCode.NotFound or ErrorCode.RequestExpired or ErrorCode.Unauthenticated when !error.IsTransient => null,
         _ => !isOwn && PutResult.IsOfOnePut(error) ? null : new PutResult(error),
     };

@@ -23,7 +23,7 @@ internal sealed class EndpointProbes(HttpMessageInvoker invoker)
         }
     }
 
-    /// <summary>Calls the liveness route, and returns the silo that responds; null if it is unreachable or runs an older release.</summary>
+    /// <summary>Calls the liveness route, and returns the silo that responds; null if it is unreachable or is not a datacenter.</summary>
     public async ValueTask<ProbedSilo?> IdentifyAsync(Endpoint endpoint, CancellationToken cancellationToken)
     {
         try
@@ -40,7 +40,7 @@ internal sealed class EndpointProbes(HttpMessageInvoker invoker)
     }
 
     /// <summary>Requests the addresses of the other datacenters from one datacenter.</summary>
-    /// <returns>Null if the address is unreachable, runs an older release, or is not a datacenter.</returns>
+    /// <returns>Null if the address is unreachable or is not a datacenter.</returns>
     public async ValueTask<EndpointsAnswer?> ListAsync(Uri address, CancellationToken cancellationToken)
     {
         try

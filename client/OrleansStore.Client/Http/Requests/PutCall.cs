@@ -42,7 +42,7 @@ internal sealed class PutCall : WriteCall
     public override StoreKey? LeaderKey => _put.Key;
 
     /// <summary>Creates the call for a transaction; null if a plain put with a header cannot express it.</summary>
-    public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool mayPreferPermanence)
+    public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket)
     {
         if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.UsesFiles
             || transaction.Operations is not [{ Kind: OperationKind.Put, WideFlags: 0 } put])
@@ -50,8 +50,7 @@ internal sealed class PutCall : WriteCall
             return null;
         }
 
-        // Older releases refuse ttl=never and ignore the preference for it. That suffices in their default keyspace, which has no time to live.
-        if (put.Expiry.Kind == ExpiryKind.At && !(put.Expiry.IsPermanent && mayPreferPermanence))
+        if (put.Expiry is { Kind: ExpiryKind.At, IsPermanent: false })
         {
             return null;
         }

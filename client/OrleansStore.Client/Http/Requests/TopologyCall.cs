@@ -25,9 +25,7 @@ internal sealed class TopologyCall(HttpMethod method, string target)
     }
 
     public override StoreTopology GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
-        fault.Code == ErrorCode.NotFound
-            ? new StoreException(ErrorCode.BadRequest, "The store runs an older release, which cannot do this. Upgrade it first.", innerException: fault)
-        : mayBeUnderWay && _isChange && fault.Code == ErrorCode.Unavailable
+        mayBeUnderWay && _isChange && fault.Code == ErrorCode.Unavailable
             ? new StoreException(
                 ErrorCode.OutcomeUnknown, "No datacenter answered in time. The change may still take effect. It is safe to retry.", isTransient: true, fault)
         : fault);

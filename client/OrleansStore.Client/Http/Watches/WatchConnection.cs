@@ -16,9 +16,6 @@ internal sealed class WatchConnection : IDisposable
     // A datacenter that misses two heartbeats is considered frozen.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(6);
 
-    // An older release ignores the header, and is silent for up to 30 s.
-    private static readonly TimeSpan MaxSilenceWithoutHeartbeats = TimeSpan.FromSeconds(40);
-
     private readonly HttpResponseMessage _response;
     private readonly LineReader _lines;
     private readonly TokenSource? _tokens;
@@ -26,8 +23,7 @@ internal sealed class WatchConnection : IDisposable
 
     private WatchConnection(HttpResponseMessage response, Stream stream, CallEnvironment environment)
     {
-        var silence = response.Headers.Contains(HeartbeatHeader) ? MaxSilence : MaxSilenceWithoutHeartbeats;
-        (_response, _lines) = (response, new LineReader(stream, environment.Options.MaxAnswerBytes, environment.Timers, silence));
+        (_response, _lines) = (response, new LineReader(stream, environment.Options.MaxAnswerBytes, environment.Timers, MaxSilence));
         (_tokens, _credential) = (environment.Tokens, response.RequestMessage?.Headers.NonValidated is { } sent
             && sent.TryGetValues(HeaderNames.Authorization, out var header) ? header.ToString() : null);
     }
