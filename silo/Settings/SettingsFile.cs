@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 
 namespace OrleansStore.Silo.Settings;
@@ -11,7 +10,7 @@ internal static class SettingsFile
 {
     private const string Section = "OrleansStore";
     private const string FolderPlaceholder = "{config}";
-    private const int MaxFileBytes = 1024 * 1024;
+    private const int MaxFileCharacters = 1024 * 1024;
 
     // These standard sections of .NET have members with the names of our settings.
     private static readonly string[] ForeignSections = ["Logging", "ConnectionStrings", "Orleans"];
@@ -38,7 +37,7 @@ internal static class SettingsFile
 
         try
         {
-            using var document = JsonDocument.Parse(ToUtf8(ReadBytes(path)), Lenient);
+            using var document = JsonDocument.Parse(ReadText(path), Lenient);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
                 settings.Errors.Add($"{path} must contain a JSON object, but contains {document.RootElement.ValueKind}.");
@@ -60,17 +59,17 @@ internal static class SettingsFile
         }
         catch (InvalidOperationException exception)
         {
-            // The parser accepts invalid Unicode and throws only when the text is read.
+            // The parser accepts the escape of half a surrogate pair, and throws only when the text is read.
             settings.Errors.Add($"{path} contains a string that cannot be read: {exception.Message}");
         }
     }
 
-    private static byte[] ReadBytes(string path)
+    private static ReadOnlyMemory<char> ReadText(string path)
     {
-        using var file = File.OpenRead(path);
-        var buffer = new byte[MaxFileBytes + 1];
-        var length = file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
-        return length <= MaxFileBytes ? buffer[..length] : throw new JsonException($"It has more than {MaxFileBytes} bytes.");
+        using var reader = new StreamReader(path);
+        var buffer = new char[MaxFileCharacters + 1];
+        var length = reader.ReadBlock(buffer);
+        return length <= MaxFileCharacters ? buffer.AsMemory(0, length) : throw new JsonException($"It has more than {MaxFileCharacters} characters.");
     }
 
     private static void ReadRoot(string path, JsonElement root, RawSettings settings, bool needsSection)
@@ -132,7 +131,7 @@ internal static class SettingsFile
             }
             else if (TextOf(property.Value) is { } text)
             {
-                settings.Add(definition, new SettingValue(ExpandFolder(path, definition, text), $"{Section}:{definition.Name}") { File = path });
+                Add(path, definition, ExpandFolder(path, definition, text), settings);
             }
             else
             {
@@ -145,14 +144,17 @@ internal static class SettingsFile
     private static string ExpandFolder(string path, SettingDefinition definition, string text) =>
         definition.HasPaths ? text.Replace(FolderPlaceholder, Path.GetDirectoryName(Path.GetFullPath(path)), StringComparison.Ordinal) : text;
 
-    // Editors and shells of Windows begin files with a byte-order mark, and write some as UTF-16.
-    private static ReadOnlyMemory<byte> ToUtf8(byte[] file) => file switch
+    private static void Add(string path, SettingDefinition definition, string text, RawSettings settings)
     {
-        [0xEF, 0xBB, 0xBF, ..] => file.AsMemory(3),
-        [0xFF, 0xFE, ..] => Encoding.Convert(Encoding.Unicode, Encoding.UTF8, file, 2, file.Length - 2),
-        [0xFE, 0xFF, ..] => Encoding.Convert(Encoding.BigEndianUnicode, Encoding.UTF8, file, 2, file.Length - 2),
-        _ => file,
-    };
+        if (text.Contains('\uFFFD', StringComparison.Ordinal))
+        {
+            settings.Errors.Add($"{path}: {Section}:{definition.Name} is not valid UTF-8. Save the file as UTF-8.");
+        }
+        else
+        {
+            settings.Add(definition, new SettingValue(text, $"{Section}:{definition.Name}") { File = path });
+        }
+    }
 
     private static void AddEntries(string path, SettingDefinition definition, string[] entries, RawSettings settings)
     {
@@ -162,7 +164,7 @@ internal static class SettingsFile
         }
         else if (entries.Length > 0)
         {
-            settings.Add(definition, new SettingValue(string.Join(',', entries), $"{Section}:{definition.Name}") { File = path });
+            Add(path, definition, string.Join(',', entries), settings);
         }
     }
 

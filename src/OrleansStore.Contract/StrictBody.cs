@@ -20,7 +20,7 @@ internal static class StrictBody
         json.End();
         try
         {
-            return ContractJson.Read<T>(StrictJson.WithoutByteOrderMark(body));
+            return ContractJson.Read<T>(Utf8Text.WithoutMark(body));
         }
         catch (MalformedJsonException e) when (e.Path is ['$', .. var path])
         {

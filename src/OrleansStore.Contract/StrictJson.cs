@@ -19,8 +19,8 @@ internal ref struct StrictJson
     public StrictJson(ReadOnlySpan<byte> json)
     {
         _reader = Utf8.IsValid(json)
-            ? new Utf8JsonReader(WithoutByteOrderMark(json), new JsonReaderOptions { MaxDepth = MaxDepth })
-            : throw new MalformedJsonException($"The text is {(json is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] ? "UTF-16" : "not UTF-8")}. Encode it as UTF-8.");
+            ? new Utf8JsonReader(Utf8Text.WithoutMark(json), new JsonReaderOptions { MaxDepth = MaxDepth })
+            : throw new MalformedJsonException("The text is not UTF-8. Encode it as UTF-8, and not as UTF-16 or in a code page.");
         Advance();
     }
 
@@ -28,9 +28,6 @@ internal ref struct StrictJson
     public readonly JsonTokenType TokenType => _reader.TokenType;
 
     private readonly string Pointer => _path.Count == 0 ? string.Empty : "/" + string.Join('/', _path);
-
-    /// <summary>Skips the mark that Windows editors and shells write. A parser may ignore it (RFC 8259, section 8.1).</summary>
-    public static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> json) => json is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : json;
 
     /// <summary>Creates an exception for the current location.</summary>
     public readonly MalformedJsonException Error(string message, ErrorCode code = ErrorCode.BadRequest) => new(message, Pointer) { Code = code };

@@ -214,6 +214,19 @@ public sealed class SettingsTests
         Assert.Contains("the file does not exist", Reading.Complaint($"--config {path}"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void File_InACodePage_IsRefused_OnlyIfASettingWouldChange()
+    {
+        using var folder = new TestFolder();
+        var path = Path.Join(folder.Path, "settings.json");
+
+        File.WriteAllText(path, "// Größe\r\n{ \"OrleansStore\": { \"Data\": \"size\" } }\r\n", System.Text.Encoding.Latin1);
+        Assert.Equal("size", Reading.Settings($"--config {path}").DataDirectory);
+
+        File.WriteAllText(path, """{ "OrleansStore": { "Data": "größe" } }""", System.Text.Encoding.Latin1);
+        Assert.Contains("OrleansStore:Data is not valid UTF-8", Reading.Complaint($"--config {path}"), StringComparison.Ordinal);
+    }
+
     // As editors and shells of Windows write files.
     [Fact]
     public void File_IsRead_InTheEncodingsThatPeopleSaveItIn()

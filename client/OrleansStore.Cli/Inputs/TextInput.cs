@@ -11,32 +11,31 @@ internal sealed record TextInput(Stream Stream, ReadOnlyMemory<byte> Beginning, 
     private const int MaxPeekBytes = 4096;
     private const int MarkBytes = 4;
 
-    /// <summary>
-    /// Opens a text. UTF-16 and UTF-32 are detected by their byte-order mark. UTF-16 without a mark is detected by the zero bytes of its first characters,
-    /// which are ASCII in JSON.
-    /// </summary>
+    /// <summary>Opens a text, which is UTF-8 unless it has the byte-order mark of another encoding.</summary>
     /// <param name="stream">The bytes.</param>
     /// <param name="isEnough">Whether the bytes so far are enough for the caller. Called again as more bytes arrive.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     public static async Task<TextInput> OpenAsync(Stream stream, Func<ReadOnlyMemory<byte>, bool> isEnough, CancellationToken cancellationToken)
     {
         var raw = await PeekAsync(stream, static bytes => bytes.Length >= MarkBytes, cancellationToken);
-        var encoding = EncodingOf(raw.Span);
+        using var reader = new StreamReader(new MemoryStream(raw.ToArray()));
+        reader.Peek();
+        var encoding = reader.CurrentEncoding is UTF8Encoding ? null : reader.CurrentEncoding;
         Stream text = new PrefixedStream(raw, stream);
         if (encoding is not null)
         {
             text = System.Text.Encoding.CreateTranscodingStream(text, encoding, System.Text.Encoding.UTF8, leaveOpen: true);
         }
 
-        var beginning = await PeekAsync(text, bytes => isEnough(WithoutMark(bytes)), cancellationToken);
-        return new TextInput(new PrefixedStream(WithoutMark(beginning), text), WithoutMark(beginning), encoding?.WebName.ToUpperInvariant());
+        var beginning = Utf8Text.WithoutMark(await PeekAsync(text, bytes => isEnough(Utf8Text.WithoutMark(bytes)), cancellationToken));
+        return new TextInput(new PrefixedStream(beginning, text), beginning, encoding?.WebName.ToUpperInvariant());
     }
 
-    /// <summary>Checks a part of a text. A file in a legacy code page has no mark, so it is noticed only here.</summary>
+    /// <summary>Checks a part of a text. A file in a code page, or in UTF-16 without a mark, is noticed only here.</summary>
     /// <exception cref="FormatException">It is not valid UTF-8; the message is part of a sentence.</exception>
     public static void RequireUtf8(ReadOnlySpan<byte> part)
     {
-        if (!System.Text.Unicode.Utf8.IsValid(part))
+        if (!System.Text.Unicode.Utf8.IsValid(part) || part.Contains((byte)0))
         {
             throw new FormatException("it is not valid UTF-8; save the file as UTF-8");
         }
@@ -60,18 +59,4 @@ internal sealed record TextInput(Stream Stream, ReadOnlyMemory<byte> Beginning, 
 
         return buffer.AsMemory(0, length);
     }
-
-    private static Encoding? EncodingOf(ReadOnlySpan<byte> beginning) => beginning switch
-    {
-        [0xFF, 0xFE, 0, 0, ..] => new UTF32Encoding(bigEndian: false, byteOrderMark: true),
-        [0, 0, 0xFE, 0xFF, ..] => new UTF32Encoding(bigEndian: true, byteOrderMark: true),
-        [0xFF, 0xFE, ..] => System.Text.Encoding.Unicode,
-        [0xFE, 0xFF, ..] => System.Text.Encoding.BigEndianUnicode,
-        [not 0, 0, not 0, 0, ..] => System.Text.Encoding.Unicode,
-        [0, not 0, 0, not 0, ..] => System.Text.Encoding.BigEndianUnicode,
-        _ => null,
-    };
-
-    private static ReadOnlyMemory<byte> WithoutMark(ReadOnlyMemory<byte> text) =>
-        text.Span.StartsWith(System.Text.Encoding.UTF8.Preamble) ? text[System.Text.Encoding.UTF8.Preamble.Length..] : text;
 }

@@ -36,7 +36,7 @@ internal sealed class EditCommand : CliCommand
     {
         var key = _key.Read(arguments);
         var item = await session.Store.GetAsync(key, options: null, cancellationToken);
-        var original = EditedText.WithoutByteOrderMark(item?.Value ?? default);
+        var original = Utf8Text.WithoutMark(item?.Value ?? default);
         if (!EditedText.IsText(original.Span))
         {
             throw new UsageException($"The value of {KeyText.Show(key)} is not UTF-8 text, and an editor would damage it. Use `ostore get` and `ostore put`.");

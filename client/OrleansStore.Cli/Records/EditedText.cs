@@ -9,12 +9,8 @@ internal static class EditedText
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
     private static readonly JsonDocumentOptions WithComments = Strict with { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
-    private static ReadOnlySpan<byte> ByteOrderMark => "\uFEFF"u8;
-
     /// <summary>Returns whether an editor would keep the bytes of a value.</summary>
     public static bool IsText(ReadOnlySpan<byte> value) => Utf8.IsValid(value) && !value.Contains((byte)0);
-
-    public static ReadOnlyMemory<byte> WithoutByteOrderMark(ReadOnlyMemory<byte> value) => value.Span.StartsWith(ByteOrderMark) ? value[3..] : value;
 
     /// <summary>Removes the line break that editors add to the last line, unless the value had one. A counter such as <c>5</c> must stay a number.</summary>
     public static ReadOnlyMemory<byte> TrimAddedLineBreak(ReadOnlySpan<byte> original, ReadOnlyMemory<byte> edited) =>

@@ -41,7 +41,7 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
 
     public void SerializeUpdate(T value, ReadOnlySpan<byte> stored, IBufferWriter<byte> destination)
     {
-        var update = (Stored: WithoutByteOrderMark(stored).ToArray(), Read: Deserialize(stored), Json: Serialize(value));
+        var update = (Stored: Utf8Text.WithoutMark(stored).ToArray(), Read: Deserialize(stored), Json: Serialize(value));
         destination.Write(Storing(update, static (self, update) => self.Codec.Merge(update.Stored, update.Read, update.Json)).Span);
     }
 
@@ -50,7 +50,7 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
         try
         {
             // The JSON text null is a value if T allows it and the caller has put it.
-            return (T)Codec.Read(WithoutByteOrderMark(bytes))!;
+            return (T)Codec.Read(Utf8Text.WithoutMark(bytes))!;
         }
         catch (JsonException e)
         {
@@ -61,8 +61,6 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
             throw new NotSupportedException($"The value cannot be read whole as a {typeof(T).Name}. {reason}", e);
         }
     }
-
-    private static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> bytes) => bytes is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : bytes;
 
     /// <summary>Returns null for an exception of the application's own code.</summary>
     private static string? Explain(Exception error) => error is RefusalException ? error.Message

@@ -82,7 +82,7 @@ internal static class DiskIdentityFile
     {
         try
         {
-            using var document = JsonDocument.Parse(bytes.Span.StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes);
+            using var document = JsonDocument.Parse(Utf8Text.WithoutMark(bytes));
             var root = document.RootElement;
             if (root.GetProperty("formatVersion").GetInt32() is not FormatVersion and var version)
             {

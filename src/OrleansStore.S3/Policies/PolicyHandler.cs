@@ -26,7 +26,7 @@ internal static class PolicyHandler
         var body = exchange.OpenUpload(BodyClaims.Read(exchange.Headers));
         var length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, exchange.Aborted);
         var text = length < bytes.Length && Utf8.IsValid(bytes.AsSpan(0, length))
-            ? Encoding.UTF8.GetString(bytes, 0, length).TrimStart('\uFEFF')
+            ? Encoding.UTF8.GetString(Utf8Text.WithoutMark(bytes.AsSpan(0, length)))
             : throw S3Error.MalformedPolicy.With($"A policy must have at most {FileLimits.MaxAttributeBytes} bytes of UTF-8.");
         if (!S3Policy.Parse(text).NamesOnly(exchange.Name.Bucket))
         {

@@ -50,7 +50,7 @@ public sealed class ImportFormatTests(StoreFixture real) : IClassFixture<StoreFi
     [InlineData("utf-8", true, "ndjson")]
     [InlineData("utf-16", true, "ndjson in UTF-16")]
     [InlineData("utf-16BE", true, "ndjson in UTF-16BE")]
-    [InlineData("utf-16", false, "ndjson in UTF-16")]
+    [InlineData("utf-8", false, "ndjson")]
     [InlineData("utf-32", true, "ndjson in UTF-32")]
     public async Task Import_ReadsTextAsItWasSaved(string name, bool hasMark, string told)
     {
@@ -62,6 +62,17 @@ public sealed class ImportFormatTests(StoreFixture real) : IClassFixture<StoreFi
 
         Assert.Contains($"read as {told}\n", imported.Output);
         Assert.Equal("größer", (await _ostore.RunAsync("get", key)).Output);
+    }
+
+    [Theory]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("latin1")]
+    public async Task Import_NamesTheEncoding_IfItHasNoMarkAndIsNotUtf8(string name)
+    {
+        var line = $$"""{"key":"{{TestKeys.Unique()}}{{(name == "latin1" ? "ü" : "")}}","text":"a"}""" + "\r\n";
+
+        Assert.Contains("save the file as UTF-8", (await ImportAsync(Encoding.GetEncoding(name).GetBytes(line))).Ends(ExitCode.Failed).Errors);
     }
 
     [Fact]
