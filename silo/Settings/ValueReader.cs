@@ -41,13 +41,13 @@ internal sealed class ValueReader(RawSettings raw)
     public TimeSpan? Duration(SettingDefinition definition, TimeSpan max) => Read(
         definition,
         $"must be 0, or a duration such as 30s, 10m or 1h, of at most {Durations.Format(max)}",
-        text => text == "0" ? TimeSpan.Zero : ParseDuration(text, max));
+        text => text == "0" ? TimeSpan.Zero : Durations.Parse(text, max));
 
     /// <summary>A whole number with a unit of time, in a range.</summary>
     public TimeSpan? Duration(SettingDefinition definition, TimeSpan min, TimeSpan max) => Read(
         definition,
         $"must be a duration such as 30s, 10m or 1h, from {Durations.Format(min)} to {Durations.Format(max)}",
-        text => ParseDuration(text, max) is { } length && length >= min ? length : (TimeSpan?)null);
+        text => Durations.Parse(text, max) is { } length && length >= min ? length : (TimeSpan?)null);
 
     /// <summary>The first of several adjacent ports.</summary>
     public int? FirstPort(SettingDefinition definition, int count, int min)
@@ -182,11 +182,6 @@ internal sealed class ValueReader(RawSettings raw)
             }
         }
     }
-
-    private static TimeSpan? ParseDuration(string text, TimeSpan max) => Durations.Units
-        .Select(unit => text.EndsWith(unit.Unit, StringComparison.Ordinal) && TryNumber(text[..^unit.Unit.Length], out var number)
-            && number <= max / unit.Length ? number * unit.Length : (TimeSpan?)null)
-        .FirstOrDefault(static length => length is not null);
 
     private static PeerEndpoint? ParseEndpoint(string text) => PeerEndpoint.TryParse(text, out var endpoint) && endpoint.Port > 0 ? endpoint : null;
 

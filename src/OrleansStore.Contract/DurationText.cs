@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace OrleansStore.Contract;
 
 /// <summary>Parses the durations of the API: a whole number and a unit, such as <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>24h</c> or <c>7d</c>.</summary>
@@ -26,18 +24,7 @@ internal static class DurationText
     /// <returns>False if the text is not a duration in [1 ms, <paramref name="longest"/>].</returns>
     public static bool TryRead(string text, TimeSpan longest, out TimeSpan length)
     {
-        foreach (var (unit, one) in Durations.Units)
-        {
-            if (text.EndsWith(unit, StringComparison.Ordinal)
-                && long.TryParse(text.AsSpan(0, text.Length - unit.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                && number > 0 && number <= longest / one)
-            {
-                length = number * one;
-                return true;
-            }
-        }
-
-        length = TimeSpan.Zero;
-        return false;
+        length = Durations.Parse(text, longest) ?? TimeSpan.Zero;
+        return length > TimeSpan.Zero;
     }
 }

@@ -20,9 +20,8 @@ internal static class ValueText
     };
 
     /// <summary>Parses a duration, which may be zero.</summary>
-    public static TimeSpan ParseDuration(string text) => DurationText.TryRead(text, StoreLimits.MaxTimeToLive, out var length) || text is "0" or "0s" or "0ms"
-        ? length
-        : throw new MalformedJsonException("The value must be a duration such as 500ms, 30s, 10m, 24h or 7d.");
+    public static TimeSpan ParseDuration(string text) => text == "0" ? TimeSpan.Zero : Durations.Parse(text, StoreLimits.MaxTimeToLive)
+        ?? throw new MalformedJsonException("The value must be a duration such as 500ms, 30s, 10m, 24h or 7d.");
 
     public static string Format(TimeSpan time) => time == TimeSpan.Zero ? "0s" : Durations.Format(time);
 

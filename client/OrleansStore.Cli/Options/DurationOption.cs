@@ -7,8 +7,6 @@ namespace OrleansStore.Cli.Options;
 /// <summary>Creates options for durations such as <c>500ms</c>, <c>2.5s</c>, <c>10m</c> or <c>1h</c>. A bare number means seconds.</summary>
 internal static class DurationOption
 {
-    private static readonly (string Suffix, double Seconds)[] Units = [("ms", 0.001), ("s", 1), ("m", 60), ("h", 3600), ("d", 86_400), ("", 1)];
-
     /// <summary>Creates an option.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="description">The help text.</param>
@@ -33,19 +31,9 @@ internal static class DurationOption
     /// <summary>Reads a length of time that is not negative.</summary>
     public static bool TryParse(string text, out TimeSpan value)
     {
-        foreach (var (suffix, seconds) in Units)
-        {
-            if (text.EndsWith(suffix, StringComparison.Ordinal) &&
-                double.TryParse(text.AsSpan(0, text.Length - suffix.Length), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) &&
-                number * seconds < TimeSpan.MaxValue.TotalSeconds)
-            {
-                value = TimeSpan.FromSeconds(number * seconds);
-                return true;
-            }
-        }
-
-        value = default;
-        return false;
+        var parsed = Durations.Parse(text is [.., not (>= 'a' and <= 'z')] ? text + "s" : text, TimeSpan.MaxValue, NumberStyles.AllowDecimalPoint);
+        value = parsed.GetValueOrDefault();
+        return parsed is not null;
     }
 
     /// <summary>Reads the time to live of a record: at least 1 ms, or <c>never</c>, which becomes <see cref="Timeout.InfiniteTimeSpan"/>.</summary>

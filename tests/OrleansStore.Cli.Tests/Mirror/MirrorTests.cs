@@ -212,7 +212,7 @@ public sealed class MirrorTests(StoreFixture real) : IAsyncLifetime, IDisposable
         {
             var seconds = (long)Math.Pow(10, 1 + (8.4 * random.NextDouble()));
             var text = new StringBuilder().Append(seconds / 3600).Append('h').Append(seconds / 60 % 60).Append('m').Append(seconds % 60).Append('s');
-            var timeToLive = StandInLeases.TimeToLiveFor(ConsulSource.ParseDuration(text.ToString()));
+            var timeToLive = StandInLeases.TimeToLiveFor(GoDuration.Parse(text.ToString())!.Value);
             Assert.InRange(timeToLive.TotalSeconds, seconds, 1.1 * seconds);
             classes.Add(timeToLive);
         }

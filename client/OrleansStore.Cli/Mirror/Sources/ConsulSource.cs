@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
-using System.Text.RegularExpressions;
 using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Mirror.Sources;
@@ -12,7 +11,7 @@ namespace OrleansStore.Cli.Mirror.Sources;
 /// <param name="prefix">The prefix.</param>
 /// <param name="token">The ACL token, if any.</param>
 /// <param name="time">The clock.</param>
-internal sealed partial class ConsulSource(SourceConnection connection, ReadOnlyMemory<byte> prefix, string? token, TimeProvider time) : IMirrorSource
+internal sealed class ConsulSource(SourceConnection connection, ReadOnlyMemory<byte> prefix, string? token, TimeProvider time) : IMirrorSource
 {
     private const string Advice = "Check --from-token, and that it may read all keys of --prefix and their sessions.";
 
@@ -57,15 +56,6 @@ internal sealed partial class ConsulSource(SourceConnection connection, ReadOnly
             await Task.Delay(QueryPause, time, cancellationToken);
         }
     }
-
-    /// <summary>Reads a duration as Go writes it, such as <c>1m30s</c>. Returns zero if there is none.</summary>
-    internal static TimeSpan ParseDuration(string text) => TimeSpan.FromSeconds(Math.Min(
-        StoreLimits.MaxLeaseTimeToLive.TotalSeconds,
-        DurationPart().Matches(text).Sum(static part => double.Parse(part.Groups[1].ValueSpan, CultureInfo.InvariantCulture)
-            * part.Groups[2].Value switch { "h" => 3600, "m" => 60, "s" => 1, "ms" => 1e-3, "ns" => 1e-9, _ => 1e-6 })));
-
-    [GeneratedRegex(@"([0-9]*\.?[0-9]+)\.?(ms|[uµμ]s|ns|h|m|s)")]
-    private static partial Regex DurationPart();
 
     private static Dictionary<string, ulong> IndexesOf(List<ConsulEntry> entries) =>
         entries.DistinctBy(static entry => entry.Key).ToDictionary(static entry => entry.Key!, static entry => entry.ModifyIndex);
@@ -122,7 +112,7 @@ internal sealed partial class ConsulSource(SourceConnection connection, ReadOnly
 
         // A session that has just ended, or that the token may not read, is missing. Keeping its keys loses nothing.
         return sessions is not [{ Behavior: "delete" } session] ? null
-            : ParseDuration(session.TimeToLive ?? "") is { Ticks: > 0 } timeToLive ? 2 * timeToLive
+            : GoDuration.Parse(session.TimeToLive ?? "") is { Ticks: > 0 } timeToLive ? 2 * timeToLive
             : DefaultLifetime;
     }
 

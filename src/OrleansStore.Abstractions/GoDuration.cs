@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace OrleansStore.Consul.Calls;
+namespace OrleansStore;
 
 /// <summary>Durations as Go writes them: numbers with units, such as <c>1m30s</c> or <c>1.5h</c>.</summary>
 internal static partial class GoDuration
