@@ -11,6 +11,6 @@ lint() {
 lint shellcheck ../.ci/{precompile,run,two-commands} ../tests/OrleansStore.Client.Tests/Guides/machines.sh \
   fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{check.sh,postinst,prerm,postrm}
 MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent --explicit-package-bases \
-  bench/{run,loads,delays,callers,faults,gauges,resources,workloads}.py bench/scenarios/{compare,distance,etcd,failover,floods,heap,large,recovery,soak,transfers}.py \
-  bench/scenarios/{backup_faults,frequent_backups,growth,layers,unreliable_target,values}.py
+  bench/{run,loads,delays,callers,gauges,resources,workloads}.py \
+  bench/scenarios/{backup_faults,compare,etcd,frequent_backups,growth,heap,layers,soak,unreliable_target,values}.py
 exit "$status"

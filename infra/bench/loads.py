@@ -35,12 +35,6 @@ def wrk(address: str, callers: int, seconds: int, *arguments: object, threads: i
     return int(re.findall(r"(\d+) requests in", report)[0]), p50, p99
 
 
-def summarize(log: str) -> Sample:
-    """Reads a log of h2load or pgbench, whose third column is the latency in microseconds."""
-    times = sorted(int(word) / 1000 for line in log.splitlines() if (word := line.split()[2]).isdigit())
-    return (len(times), times[len(times) // 2], times[len(times) * 99 // 100]) if times else (0, 0, 0)
-
-
 def compare(sides: list[Side], cases: list[str], rounds: int, seconds: int) -> None:
     """Prints the medians of the rounds. The last side is the reference of the ratios."""
     results: dict[tuple[str, str], list[list[float]]] = {(case, side.title): [] for case in cases for side in sides}

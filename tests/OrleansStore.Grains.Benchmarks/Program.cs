@@ -1,7 +1,6 @@
 // Measures linearizable gets of an application's grains from the store in their own silo, which leads all buckets; two more datacenters are silos of this
 // process.
 // Arguments: seconds, grains that read at a time, keys, first port. Default: 5, 64, 10000, 21111. Prints the gets per second of three rounds.
-// With the first argument `state`, it is the application of the scenario grain-state instead.
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
@@ -14,18 +13,11 @@ using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Benchmarks;
-using OrleansStore.Grains.Benchmarks.State;
 using OrleansStore.Grains.Hosting;
 
 const int Rounds = 3;
 const int ReadsPerCall = 1_000;
 const int WritesAtATime = 64;
-
-if (args is ["state", .. var rest])
-{
-    await StateBenchmark.RunAsync(rest);
-    return;
-}
 
 int Argument(int place, int otherwise) => args.Length > place ? int.Parse(args[place], CultureInfo.InvariantCulture) : otherwise;
 var (seconds, readers, keys, firstPort) = (Argument(0, 5), Argument(1, 64), Argument(2, 10_000), Argument(3, 21_111));

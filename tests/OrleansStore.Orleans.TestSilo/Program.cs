@@ -1,5 +1,4 @@
 // One silo of the application that the tests kill. The arguments or the environment choose its ids, ports and providers.
-// With Benchmark=ADDRESS, it is the application of the benchmark scenario streams instead.
 using System.Diagnostics;
 using System.Net;
 using Microsoft.Extensions.Configuration;
@@ -12,12 +11,6 @@ using OrleansStore.Orleans.TestSilo;
 var builder = Host.CreateEmptyApplicationBuilder(null);
 builder.Configuration.AddEnvironmentVariables().AddCommandLine(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning).AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
-if (builder.Configuration["Benchmark"] is { } address)
-{
-    await new StreamBenchmark().RunAsync(builder, new Uri(address));
-    return;
-}
-
 builder.Services.AddSingleton<Action<StreamId, long>>((stream, number) => Console.WriteLine($"event {stream} {number} {Stopwatch.GetTimestamp()}"));
 builder.UseOrleans(silo => silo
     .UseTransactions()
