@@ -26,11 +26,9 @@ internal static class HelpText
         text.AppendLine("appsettings.json next to the program (HttpPort). A flag overrides a variable, and a variable overrides a file.").AppendLine();
         text.AppendLine("Examples");
         text.AppendLine("  ostore-server");
-        text.AppendLine("  ostore-server --data /var/lib/orleansstore --http-port 8001 --peer-port 9001");
-        text.AppendLine(
-            "  ostore-server --datacenter dc1 --http 127.0.0.1:5101 --peer 127.0.0.1:5201 --peers dc1=127.0.0.1:5201,dc2=127.0.0.1:5202,dc3=127.0.0.1:5203");
-        text.AppendLine("  ostore-server --datacenter dc1 --http 10.0.1.1:5101 --peers dc1=dc1.example:5201,dc2=dc2.example:5201,dc3=dc3.example:5201 \\");
-        text.AppendLine("      --peer-certificate dc1.pem --peer-key dc1.key --peer-authority ca.pem").AppendLine();
+        text.AppendLine("  ostore-server --data /var/lib/orleansstore --http-port 8001");
+        text.AppendLine("  ostore-server --datacenter dc1 --http 127.0.0.1:5101");
+        text.AppendLine("  ostore-server --engine embedded --datacenter dc1 --http 127.0.0.1:5101 --peers dc1=127.0.0.1:5201,dc2=127.0.0.1:5202").AppendLine();
         text.Append("Exit codes: 0 stopped by Ctrl-C or SIGTERM, 1 failed, 2 bad settings, 3 data folder in use, 4 damaged data, 5 out of memory.");
         return text.ToString();
     }

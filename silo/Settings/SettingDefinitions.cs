@@ -86,7 +86,7 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition Engine = new(
         "Engine",
         "NAME",
-        "The engine: orleans or embedded. Default: embedded with --peer, --peers, --peer-port, or --datacenter without an Orleans flag; otherwise orleans.");
+        "The engine: orleans or embedded. Default: orleans, or embedded with --peer, --peers or --peer-port.");
     public static readonly SettingDefinition SiloPort = new(
         "SiloPort", "PORT", "Orleans: the port for other silos. With three datacenters, the first of three ports. Default: 5301.");
     public static readonly SettingDefinition GatewayPort = new(

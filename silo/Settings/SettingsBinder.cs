@@ -146,16 +146,18 @@ internal sealed class SettingsBinder
         return isPostgres ? text : null;
     }
 
-    /// <summary>
-    /// Selects the engine. Without <c>--engine</c>, a setting that belongs to one engine selects that engine. If there is no such setting, three datacenters
-    /// run on Orleans and a single one runs on the embedded engine.
-    /// </summary>
+    /// <summary>Selects the engine. Without <c>--engine</c> it is Orleans, unless there is a setting that only the embedded engine has.</summary>
     private bool IsOrleans()
     {
         if (_raw.Find(SettingDefinitions.Engine) is not { } value)
         {
-            var isForEmbedded = OnlyForEmbedded.Any(definition => _raw.Find(definition) is not null);
-            return !isForEmbedded && (_raw.Find(SettingDefinitions.Datacenter) is null || OnlyForOrleans.Any(definition => _raw.Find(definition) is not null));
+            if (Array.Find(OnlyForEmbedded, definition => _raw.Find(definition) is not null) is not { } selector)
+            {
+                return true;
+            }
+
+            _raw.Warnings.Add($"{selector.Flag} selects the embedded engine, which runs without Orleans. Add --engine embedded to confirm that.");
+            return false;
         }
 
         if (value.Text is "embedded" or "orleans")

@@ -214,6 +214,20 @@ public sealed class SettingsTests
         Assert.Contains("the file does not exist", Reading.Complaint($"--config {path}"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", true, null)]
+    [InlineData("--datacenter dc1 --http 127.0.0.1:1", true, null)]
+    [InlineData("--peer-port 9001", false, "--peer-port selects the embedded engine")]
+    [InlineData("--datacenter dc1 --http 127.0.0.1:1 --peers dc1=127.0.0.1:2", false, "--peers selects the embedded engine")]
+    [InlineData("--engine embedded --peer-port 9001", false, null)]
+    public void EmbeddedEngine_IsNeverSelectedSilently(string flags, bool isOrleans, string? notice)
+    {
+        var reading = Reading.Of(flags);
+
+        Assert.Equal(isOrleans, reading.Settings!.Datacenters[0] is not EmbeddedSettings);
+        Assert.Equal(notice, reading.Warnings.SingleOrDefault()?.Split(',')[0]);
+    }
+
     [Fact]
     public void File_InACodePage_IsRefused_OnlyIfASettingWouldChange()
     {
