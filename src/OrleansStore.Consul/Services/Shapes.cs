@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using OrleansStore.Consul.Calls;
 using OrleansStore.Discovery.Model;
 
 namespace OrleansStore.Consul.Services;
