@@ -12,7 +12,7 @@ public sealed class LeaseTests(StoreFixture real) : IClassFixture<StoreFixture>
     [Fact]
     public async Task Lease_IsGrantedShownKeptAndRevoked()
     {
-        var lease = (await _ostore.RunAsync("lease", "--ttl", "50s", "grant")).Ends(ExitCode.Ok).Output.Trim();
+        var lease = (await _ostore.RunAsync("lease", "grant", "--ttl", "50s")).Ends(ExitCode.Ok).Output.Trim();
         (await _ostore.RunAsync("put", _key, "1", "--lease", lease)).Ends(ExitCode.Ok);
         Assert.Contains(_key, (await _ostore.RunAsync("lease", "show", lease)).Ends(ExitCode.Ok).Output);
         Assert.Contains("\"count\":1", (await _ostore.RunAsync("lease", "show", lease, "--output", "json")).Ends(ExitCode.Ok).Output);

@@ -24,7 +24,7 @@ public sealed class SubcommandLineTests
     [InlineData("--keyspace lease datacenter add dc4 --weight 2", "POST /v1/datacenters/dc4/add?weight=2")]
     [InlineData("datacenter set --region list dc1", "POST /v1/datacenters/dc1/set?region=list")]
     [InlineData("datacenter drain dc1 --dry-run", "POST /v1/datacenters/dc1/drain?dry-run=true")]
-    [InlineData("datacenter -- resume dc1", "POST /v1/datacenters/dc1/resume")]
+    [InlineData("datacenter resume -- dc1", "POST /v1/datacenters/dc1/resume")]
     [InlineData("datacenter add add", "POST /v1/datacenters/add/add")]
     [InlineData("datacenter add datacenter", "POST /v1/datacenters/datacenter/add")]
     [InlineData("datacenter remove --wait 1m dc1", "POST /v1/datacenters/dc1/remove")]

@@ -74,7 +74,7 @@ public sealed class MistakeTests
     [InlineData("--http 127.0.0.1:1", "--http 127.0.0.1:1 applies only with --datacenter")]
     [InlineData("--peer 127.0.0.1:1", "--peer 127.0.0.1:1 applies only with --datacenter")]
     [InlineData("--datacenter dc1 --peers dc1=127.0.0.1:1", "--datacenter dc1 needs --http")]
-    [InlineData("--datacenter dc1 --http 127.0.0.1:1", "--datacenter dc1 needs --peers")]
+    [InlineData("--engine embedded --datacenter dc1 --http 127.0.0.1:1", "--datacenter dc1 needs --peers")]
     [InlineData(Reading.One + " --http-port 1", "--http-port 1 applies only to three datacenters")]
     [InlineData(Reading.One + " --peer 127.0.0.1:0", "--peer 127.0.0.1:0")]
     [InlineData("--datacenter dc9 --http 127.0.0.1:1 --peers dc1=127.0.0.1:1,dc2=127.0.0.1:2", "dc9")]
