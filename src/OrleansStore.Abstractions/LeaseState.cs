@@ -49,9 +49,6 @@ public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArra
         value.Length == sizeof(long) && BinaryPrimitives.ReadInt64LittleEndian(value) is var milliseconds
         && milliseconds >= (long)StoreLimits.MinLeaseTimeToLive.TotalMilliseconds && milliseconds <= (long)StoreLimits.MaxLeaseTimeToLive.TotalMilliseconds;
 
-    /// <summary>Whether the valid value of a lease's record is unknown below feature level 3: that of a local lease, or of one that exceeds a day.</summary>
-    internal static bool NeedsLevel3(ReadOnlySpan<byte> value) => value.Length != sizeof(long) || TimeToLiveOf(value) > TimeSpan.FromDays(1);
-
     /// <summary>Creates the response to a read of <see cref="LeaseId.KeepAliveKeyOf"/>.</summary>
     /// <param name="key">The key that was read.</param>
     /// <param name="revision">The revision of the bucket.</param>

@@ -112,7 +112,6 @@ public sealed partial class Operation
     /// Returns a copy of an increment that gives its record an expiry if it creates the record. An existing record keeps its expiry, so a counter covers a
     /// fixed window that starts with its first increment.
     /// </summary>
-    /// <remarks>It needs a store whose upgrade to release 0.3 is finalized. Otherwise the result is <see cref="WriteStatus.NotUpgraded"/>.</remarks>
     /// <exception cref="InvalidOperationException">The operation is not an increment.</exception>
     public Operation WithInitialExpiry(Expiry expiry) => Kind == OperationKind.Increment
         ? new Operation(Kind, Key) { By = By, Min = Min, Max = Max, Keyspace = Keyspace, Expiry = expiry }

@@ -118,11 +118,7 @@ public sealed class Transaction
     /// <summary>Whether it grants or revokes a lease, or puts a record with a lease.</summary>
     public bool UsesLeases { get; }
 
-    /// <summary>Whether it grants a local lease or one that exceeds a day, and so needs feature level 3.</summary>
-    internal bool GrantsLevel3Lease => UsesLeases
-        && AllOperations.Any(static step => step.Kind == OperationKind.Put && LeaseId.IsLease(step.Key) && LeaseState.NeedsLevel3(step.Value.Span));
-
-    /// <summary>Whether it uses features that the first releases do not support.</summary>
+    /// <summary>Whether it uses locks, leases, files or the steps of an extended transaction.</summary>
     public bool NeedsCoordination => UsesLocks || UsesLeases || IsExtended || UsesFiles;
 
     /// <summary>Whether it has a key, guard or mark that belongs to files, and so needs feature level 3.</summary>

@@ -54,10 +54,6 @@ internal sealed class DatacenterStatus(
 
     ISplitControl? IStoreStatusSource.Splits => Splits;
 
-    bool IStoreStatusSource.IsUpgradeFinal => uplink.PendingUpgrade is null;
-
-    Signal? IStoreStatusSource.Changed => uplink.Changed;
-
     public StoreId StoreId => uplink.StoreId;
 
     public string? NotReadyReason => Readiness.NotReadyReason;

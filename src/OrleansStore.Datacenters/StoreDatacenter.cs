@@ -118,7 +118,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Balancer = new Balancer(_silo, agreement, _logger);
         status.Silos = Silos = new SiloControl(_silo, agreement, status, status.Files, options);
         Silos.Serve();
-        var splits = new SplitControl(_silo, agreement, status);
+        var splits = new SplitControl(_silo, agreement);
         status.Splits = Splits = splits;
         _splitUpkeep = new SplitUpkeep(_silo, agreement, splits, _logger);
         _spaceDoubling = new SpaceDoubling(_silo, agreement, _logger);

@@ -250,11 +250,6 @@ internal sealed class ServiceRegistry : IAsyncDisposable
 
     private async ValueTask AdmitChecksAsync(ImmutableArray<HealthCheck> checks, RegistryRequest<bool> request, RequestContext caller, CancellationToken token)
     {
-        if (checks.FirstOrDefault(static check => check.NeedsLevel4) is { } recent)
-        {
-            await _store.Router.Environment.RequireLevel4Async($"The definition of the check '{recent.Id}'", token);
-        }
-
         // An alias reveals the status of its target.
         var deadline = new Deadline(caller.Timeout, _time);
         foreach (var alias in checks.Where(static check => check.Kind == CheckKind.Alias))

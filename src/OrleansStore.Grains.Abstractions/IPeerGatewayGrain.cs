@@ -27,7 +27,6 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:00:01")]
     ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk);
 
-    /// <summary>Opens a stream for the blocks of files. Older releases lack this method.</summary>
     /// <param name="stream">The stream id, chosen by the caller.</param>
     /// <param name="from">The caller's datacenter, to which the opposite direction is sent.</param>
     /// <param name="to">The datacenter that the caller means to reach.</param>
@@ -45,7 +44,6 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
 
     /// <summary>Delivers bytes like <see cref="SendAsync"/>, without a response. If the call is lost, the stream stalls until the links break it.</summary>
     /// <param name="batch">The bytes and their position in the stream.</param>
-    /// <remarks>Older releases lack this method, so it is called only after a batch with <see cref="StreamBatch.AcceptsOneWayCalls"/> has arrived.</remarks>
     [Alias("post")]
     [OneWay]
     ValueTask PostAsync([Immutable] StreamBatch batch);
@@ -64,7 +62,6 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:00:30")]
     ValueTask<byte[]> GetRosterAsync();
 
-    /// <summary>Returns whether the silo that receives this call holds the links in its datacenter's name. Older releases lack this method.</summary>
     /// <returns>False if the silo would relay the calls of a stream, or if its store has not started.</returns>
     [Alias("holds-links")]
     [ResponseTimeout("00:00:01")]

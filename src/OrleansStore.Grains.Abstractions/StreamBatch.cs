@@ -11,7 +11,7 @@ public sealed record StreamBatch(
     [property: Id(0)] StreamId Stream, [property: Id(1)] string From, [property: Id(2)] long Sequence, [property: Id(3)] byte[] Bytes,
     [property: Id(4)] bool IsLast)
 {
-    /// <summary>Whether all silos of the sender have <see cref="IPeerGatewayGrain.PostAsync"/>, so that the opposite direction may use it.</summary>
+    /// <summary>Always true. Release 0.8 uses <see cref="IPeerGatewayGrain.PostAsync"/> only after it has received that.</summary>
     [Id(5)]
     public bool AcceptsOneWayCalls { get; init; }
 }

@@ -113,9 +113,6 @@ internal sealed partial class StoreEngine(
             await RequireAloneAsync(cluster);
         }
 
-        // One-way calls came with the same release as replica grains.
-        var silos = services.GetRequiredService<StoreSilos>();
-        streams.AcceptsOneWayCalls = () => silos.HaveReplicaGrains;
         var settings = await RegisterAsync(start, cancellationToken);
         var gateways = new RemoteGateways(_options.Remotes, services.GetRequiredService<ClusterClients>().Connect);
         try

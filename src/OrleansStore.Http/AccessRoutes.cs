@@ -79,7 +79,7 @@ internal static class AccessRoutes
         api.Get("/v1/access/mode", "getAccessMode", ModeHandler.ReadAsync, "Shows the access mode.").Returns<AccessModeAnswer>();
         api.Put("/v1/access/mode", "setAccessMode", ModeHandler.PutAsync, "Changes the access mode of the store.")
             .WithDescription("A process that was started with a stricter mode keeps obeying that one.")
-            .Body(typeof(AccessModeBody)).Returns<AccessModeAnswer>().Fails(Unsafe, NotUpgraded, OutcomeUnknown);
+            .Body(typeof(AccessModeBody)).Returns<AccessModeAnswer>().Fails(Unsafe, OutcomeUnknown);
         api.Get("/v1/access/status", "getAccessStatus", ModeHandler.ReadStatusAsync, "Sums up the requests that mode on would have refused.")
             .WithDescription("The list covers only the process that responds.").Returns<AccessStatusAnswer>();
         api.Delete("/v1/access/status", "resetAccessStatus", ModeHandler.ResetStatusAsync, "Returns the access status, and then empties its list.")

@@ -55,7 +55,7 @@ internal static class BackupRoutes
             .With(target).Returns(204, "The target has no schedule.").Fails(Unsafe);
 
         api.Post("/v1/restores", "restoreBackup", RestoreHandler.RestoreAsync, "Starts a restore, or continues one that was interrupted.")
-            .Body(typeof(RestoreBody)).StartsOperation().Fails(NotFound, PreconditionFailed, NotUpgraded, BackupDamaged);
+            .Body(typeof(RestoreBody)).StartsOperation().Fails(NotFound, PreconditionFailed, BackupDamaged);
         api.Delete("/v1/restores", "abortRestores", RestoreHandler.AbortAsync, "Starts to give up all unfinished restores.").StartsOperation();
         api.Post("/v1/backups/rescue", "rescueSurvivors", RestoreHandler.RescueAsync, "Starts to save what is left of a store that has lost its majority.")
             .With(Target, new("fill-from", "The id of a backup for the buckets that have no survivor."), AllowPlaintext, NewTarget)
@@ -80,7 +80,7 @@ internal static class BackupRoutes
             new("end", "The key after the last one, percent-encoded."),
         ];
         each.Post("/v1/exports", "openExport", ExportHandler.OpenAsync, "Fixes an instant at which all keyspaces can be read through this server.")
-            .With(range).Returns<ExportAnswer>().Fails(NotUpgraded, Throttled);
+            .With(range).Returns<ExportAnswer>().Fails(Throttled);
         each.Get("/v1/exports/{id}", "summarizeExport", ExportHandler.SummarizeAsync, "Shows what a range of keys had at that instant.")
             .With([id, .. range]).Returns<ExportSummaryAnswer>().Fails(NotFound);
         each.Get("/v1/exports/{id}/records", "readExport", ExportHandler.ReadAsync, "Reads a page of one bucket at that instant.")

@@ -28,10 +28,10 @@ internal static class DiskRoutes
             .WithDescription("It answers within two seconds. Until `done` is true, repeat the request at the same address with `id`.")
             .With(ApiParameter.Flag("quick", "Trusts the records, and does not read every copy."))
             .With(new ApiParameter("id", "The check to go on waiting for. If this server does not have it, a new one starts.", Schema: IdSchema))
-            .Returns<FileCheckAnswer>().Fails(NotUpgraded);
+            .Returns<FileCheckAnswer>();
 
         IEndpointConventionBuilder Change(string verb, string name, DiskAction action, string summary) =>
             api.Post($"/v1/disks/{{id}}/{verb}", name, exchange => DiskHandler.ChangeAsync(exchange, action), summary)
-                .With(Id).Returns<DiskEntry>().Fails(NotFound, NotUpgraded, OutcomeUnknown);
+                .With(Id).Returns<DiskEntry>().Fails(NotFound, OutcomeUnknown);
     }
 }

@@ -27,13 +27,13 @@ internal static class ServiceRoutes
     {
         var queries = new ServiceQueryHandler(stopping);
         api.Get("/v1/services", "listServices", queries.ListAsync, "Lists the services, and counts their instances by status.")
-            .With(Waiting).Returns<ServicesAnswer>().Fails(NotUpgraded, KeyspaceDiffers);
+            .With(Waiting).Returns<ServicesAnswer>().Fails(KeyspaceDiffers);
         api.Get("/v1/services/{name}", "getService", queries.GetAsync, "Lists the instances of a service, those of the nearest datacenter first.")
             .WithDescription("An unknown service has no instances, so a request can wait for its first one.")
             .With([Name, ApiParameter.Flag("healthy", "Leaves out critical instances."), new("tag", "Leaves out instances without this tag."), .. Waiting])
-            .Returns<ServiceAnswer>().Fails(NotUpgraded, KeyspaceDiffers);
+            .Returns<ServiceAnswer>().Fails(KeyspaceDiffers);
         api.Put(Instance, "registerInstance", InstanceHandler.RegisterAsync, "Registers an instance of a service, or replaces it.")
-            .With(Name, Id).Body(typeof(InstanceBody)).Returns(204, "Registered.").Fails(NotUpgraded, KeyspaceDiffers, QuotaExceeded, OutcomeUnknown);
+            .With(Name, Id).Body(typeof(InstanceBody)).Returns(204, "Registered.").Fails(KeyspaceDiffers, QuotaExceeded, OutcomeUnknown);
         api.Delete(Instance, "deregisterInstance", InstanceHandler.DeregisterAsync, "Deregisters an instance.")
             .With(Name, Id, Node).Returns(204, "Deregistered.").Fails(NotFound, OutcomeUnknown);
         api.Post($"{Instance}/heartbeat", "sendHeartbeat", InstanceHandler.HeartbeatAsync, "Renews the time to live of an instance, and sets its status.")

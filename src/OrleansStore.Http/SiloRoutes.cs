@@ -27,6 +27,6 @@ internal static class SiloRoutes
         void Change(string verb, string name, SiloChangeKind kind, string summary) =>
             api.Post($"/v1/silos/{{name}}/{verb}", name, exchange => SiloTopologyHandler.ChangeAsync(exchange, kind), summary)
                 .With(Name).With(ApiParameter.Flag("dry-run", "Checks the change and reports its moves, but changes nothing."))
-                .Returns<SiloTopologyAnswer>().Fails(NotFound, Unsafe, NotUpgraded, OutcomeUnknown);
+                .Returns<SiloTopologyAnswer>().Fails(NotFound, Unsafe, OutcomeUnknown);
     }
 }

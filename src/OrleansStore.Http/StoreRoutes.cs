@@ -72,7 +72,7 @@ internal static class StoreRoutes
             .With(new ApiParameter(
                 "order",
                 "`descending` begins with the highest key. `start` remains the lower bound, and `end` the upper one.",
-                Schema: "'type':'string','enum':['ascending','descending'],'default':'ascending'") { Problems = [NotUpgraded] })
+                Schema: "'type':'string','enum':['ascending','descending'],'default':'ascending'"))
             .With(new ApiParameter("at", "Reads the state at this time.", Schema: "'type':'string','format':'date-time'"))
             .With(new ApiParameter(
                 "deleted",
@@ -169,7 +169,7 @@ internal static class StoreRoutes
         each.Post("/v1/split", "splitKeyspace", SplitHandler.OrderAsync, "Starts to split the buckets of a keyspace.")
             .WithDescription("The split continues in the background. Safe to repeat. Needs feature level 4.")
             .With(Number("buckets", "Required: the new number of buckets, a power of two.", 1), Flag("dry-run", "Checks the split, but changes nothing."))
-            .Returns<SplitAnswer>().Fails(DiskFull, NotUpgraded, OutcomeUnknown);
+            .Returns<SplitAnswer>().Fails(DiskFull, OutcomeUnknown);
         each.Post("/v1/revisions/advance", "advanceRevisions", RevisionsHandler.AdvanceAsync, "Advances the revisions of a keyspace after a restore.")
             .WithDescription("Raises the revisions of up to 128 buckets to the Unix time in microseconds. Safe to repeat. Needs feature level 3.")
             .With(Number("to", "For a keyspace with one bucket: raises its revision to this one, and marks all earlier ones as compacted.", 0))

@@ -13,23 +13,19 @@ internal static class GoalHistory
 {
     /// <summary>Returns a topology of the same epoch with as few past goals as possible. It is only a basis for the next epoch and is never stored.</summary>
     /// <param name="topology">The topology in force.</param>
-    /// <param name="placement">
-    /// The placement of <paramref name="topology"/>. Pass null if some datacenter cannot read founder tables yet; keyspaces that would need one then keep
-    /// their goals.
-    /// </param>
-    public static Topology Shorten(Topology topology, PlacementMap? placement)
+    /// <param name="placement">The placement of <paramref name="topology"/>.</param>
+    public static Topology Shorten(Topology topology, PlacementMap placement)
     {
         ImmutableArray<Keyspace> keyspaces = [.. topology.Keyspaces.Select(keyspace => Detach(topology, keyspace, placement))];
-        var needed = keyspaces.Select(static keyspace => keyspace.FoundingGoal + 1).Append(1).Max();
-        var pastGoals = topology.PastGoals[..Math.Min(needed, topology.PastGoals.Length)];
+        var pastGoals = topology.PastGoals[..Math.Min(1, topology.PastGoals.Length)];
         var keyspaceSet = topology.KeyspaceSet with { All = keyspaces };
         return new Topology(
             topology.Epoch, topology.BucketCount, topology.LastDatacenter, topology.Datacenters, topology.Goal, pastGoals, keyspaceSet, topology.AccessMode,
             topology.SiloTable);
     }
 
-    /// <summary>Makes the founders of a keyspace independent of the goals, if that is possible.</summary>
-    private static Keyspace Detach(Topology topology, Keyspace keyspace, PlacementMap? placement)
+    /// <summary>Makes the founders of a keyspace independent of the goals.</summary>
+    private static Keyspace Detach(Topology topology, Keyspace keyspace, PlacementMap placement)
     {
         if (keyspace.FoundingGoal == 0 || keyspace.State != KeyspaceState.Active || !keyspace.FoundingLayout.IsRing)
         {
@@ -40,7 +36,7 @@ internal static class GoalHistory
         var count = goal.Datacenters.Length;
         if (goal.ReplicasPerBucket == count)
         {
-            // Every datacenter founded every bucket. A layout says the same, and releases without founder tables can read it.
+            // Every datacenter founded every bucket. A layout says the same in fewer bytes.
             return keyspace with
             {
                 FoundingGoal = 0,
@@ -49,7 +45,7 @@ internal static class GoalHistory
             };
         }
 
-        return placement is null ? keyspace : keyspace with { FoundingGoal = 0, FounderTable = ListFounders(keyspace, placement) };
+        return keyspace with { FoundingGoal = 0, FounderTable = ListFounders(keyspace, placement) };
     }
 
     private static ImmutableArray<byte> ListFounders(Keyspace keyspace, PlacementMap placement)

@@ -44,13 +44,13 @@ public sealed record KeyspaceRules
     /// <summary>How many bytes all files may have together.</summary>
     public long QuotaFileBytes { get; init; }
 
-    /// <summary>Whether the leaders follow a sustained load, while the ring places the replicas. Such rules need feature level 4.</summary>
+    /// <summary>Whether the leaders follow a sustained load, while the ring places the replicas.</summary>
     internal bool HasAutomaticLeaders { get; init; }
 
-    /// <summary>The directories that keep the versions of their files. They need feature level 5.</summary>
+    /// <summary>The directories that keep the versions of their files.</summary>
     internal VersionRules Versions { get; init; }
 
-    /// <summary>Whether a setting of files differs from its default. Such rules need feature level 3.</summary>
+    /// <summary>Whether a setting of files differs from its default.</summary>
     internal bool HasFileSettings => (FileCopies, InlineBytes, SkipsCompression, QuotaFileBytes) != (0, 0, false, 0);
 
     internal bool IsValid => IsWhole(DefaultTimeToLive) && IsWhole(HistoryAge) && HistoryBytes >= 0 && QuotaBytes >= 0 && QuotaRequests >= 0

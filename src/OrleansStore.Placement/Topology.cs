@@ -153,13 +153,12 @@ public sealed partial class Topology : IEquatable<Topology>
     /// Makes the topology of the next epoch with the same goal and only those past goals that determine the founders of a bucket. If there are more
     /// datacenters than replicas per bucket, this may move many replicas.
     /// </summary>
-    public Topology ForgetPastGoals() => GoalHistory.Shorten(this, placement: null).Renew();
+    public Topology ForgetPastGoals() => GoalHistory.Shorten(this, PlacementMap.Create(this)).Renew();
 
     /// <summary>Makes an otherwise identical topology of the next epoch. The data that are agreed together with it may differ.</summary>
     public Topology Renew() => With(KeyspaceSet);
 
     /// <summary>Makes the topology of the next epoch with another access mode, or returns this one if it has that mode.</summary>
-    /// <remarks>Releases before feature level 3 can read only a topology with the mode off.</remarks>
     internal Topology WithAccessMode(AccessMode mode) =>
         mode == AccessMode ? this : new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals, KeyspaceSet, mode, SiloTable);
 

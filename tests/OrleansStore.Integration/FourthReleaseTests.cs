@@ -27,7 +27,7 @@ public sealed class FourthReleaseTests : IDisposable
         {
             await AssertWholeAsync(client);
             var version = await client.SendAsync("GET", "/v1/version");
-            Assert.Equal("4", version["formatLevel"]);
+            Assert.Equal("8", version["formatLevel"]);
             var finalized = await client.SendAsync("POST", "/v1/version/finalize");
             Assert.Equal((HttpStatusCode.OK, version["newestLevel"]), (finalized.Status, finalized["formatLevel"]));
         });
@@ -62,10 +62,10 @@ public sealed class FourthReleaseTests : IDisposable
     [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task PlainBackup_IsRestored_OnTheEmbeddedEngine() => RestorePlainAsync(Embedded);
 
-    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
+    [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task EncryptedBackup_IsRestored_OnOrleans() => RestoreEncryptedAsync(Orleans);
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ProgramFact(ReleasedStore.Python)]
     public Task EncryptedBackup_IsRestored_OnTheEmbeddedEngine() => RestoreEncryptedAsync(Embedded);
 
     private async Task AssertWholeAsync(StoreClient client, params string[] options)

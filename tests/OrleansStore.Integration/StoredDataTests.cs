@@ -40,23 +40,23 @@ public sealed class StoredDataTests : IDisposable
     public Task Data_OfTheFirstRelease_GetEncrypted_AndStayWhole() =>
         EncryptAndCompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"));
 
+    [ProgramFact]
+    public async Task Export_OfTheFirstRelease_IsImported()
+    {
+        using var store = new ReleasedStore("d2e03e6");
+        await store.ImportAsync(store.Embedded, AssertReleasedRecordsAsync);
+    }
+
     internal static async Task AssertReleasedRecordsAsync(StoreClient client) => Assert.Equal(ReleasedDigest, Digest(await ReadAllAsync(client)));
 
     private async Task EncryptAndCompareAsync(string archive, Func<StoreClient, Task>? assertMore = null)
     {
         ReleasedData.Unpack(archive, _folder.Child("data"));
         Encryption.WriteKey(_folder.Child("master.key"));
-        await using (var early = Start("--encryption-key-file master.key"))
-        {
-            Assert.Equal(2, await early.ExitAsync());
-            Assert.Contains("ostore upgrade finalize", early.Errors, StringComparison.Ordinal);
-        }
-
         byte[][] samples;
         await using (var plain = Start(string.Empty))
         {
             using var client = new StoreClient((await plain.ReadyAsync(Cluster.Size))[0]);
-            await Until.TrueAsync("the upgrade is finalized", async () => (await client.SendAsync("POST", "/v1/version/finalize")).Status == HttpStatusCode.OK);
 
             // Shorter or more uniform texts also occur in headers, or in ciphertext by chance.
             samples = [.. (await ReadAllAsync(client)).SelectMany(static record => (byte[][])[record.Key, record.Value])

@@ -46,7 +46,7 @@ public sealed class ThirdReleaseTests : IDisposable
         }
     }
 
-    [ReleasedDataFact(ReleasedStore.Python)]
+    [ProgramFact(ReleasedStore.Python)]
     public async Task EncryptedStore_IsOpenedByBothEngines()
     {
         _store.UnpackData("encrypted");
@@ -66,10 +66,10 @@ public sealed class ThirdReleaseTests : IDisposable
     [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task PlainBackup_IsRestored_OnTheEmbeddedEngine() => RestorePlainAsync(_store.Embedded);
 
-    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
+    [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task EncryptedBackup_IsRestored_OnOrleans() => RestoreEncryptedAsync(_store.Orleans);
 
-    [ReleasedDataFact(ReleasedStore.Python), Trait("Category", "Long")]
+    [ProgramFact(ReleasedStore.Python), Trait("Category", "Long")]
     public Task EncryptedBackup_IsRestored_OnTheEmbeddedEngine() => RestoreEncryptedAsync(_store.Embedded);
 
     // This backup is incremental, so it also needs the objects of the full one.

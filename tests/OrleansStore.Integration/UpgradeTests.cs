@@ -22,6 +22,16 @@ public sealed class UpgradeTests(ITestOutputHelper output)
         await UpgradeAsync(cluster);
     }
 
+    // The earlier release is not finalized, and has peers at a level that this one no longer runs.
+    [OlderReleaseFact, Trait("Category", "Long")]
+    public async Task EarlierRelease_IsUpgradedForthAndBackWithoutLoss_WhileItsDataHasTheLevelOfRelease02()
+    {
+        await using var cluster = await Cluster.StartAsync(
+            program: OlderReleaseFactAttribute.Program, archive: ReleasedData.PathOf("aa8c726", "data-aa8c726-three.tgz"));
+        await UpgradeAsync(cluster);
+        await SecondReleaseContents.AssertPresentAsync(cluster.Clients[2]);
+    }
+
     private async Task UpgradeAsync(ProcessGroup cluster)
     {
         var older = cluster.Program;

@@ -3,8 +3,8 @@ namespace OrleansStore.Placement.Tests;
 [Trait("Category", "Property")]
 public sealed class GoalHistoryTests
 {
-    [Theory, InlineData(1UL, true), InlineData(2UL, true), InlineData(3UL, true), InlineData(4UL, false), InlineData(5UL, false)]
-    public void Shorten_KeepsTheFoundersOfEveryBucket(ulong seed, bool allowsTables)
+    [Theory, InlineData(1UL), InlineData(2UL), InlineData(3UL), InlineData(4UL), InlineData(5UL)]
+    public void Shorten_KeepsTheFoundersOfEveryBucket(ulong seed)
     {
         var random = new SplitMix64(seed);
         var topology = Topologies.Create(16, 3, 1, 1, 1);
@@ -27,9 +27,9 @@ public sealed class GoalHistoryTests
 
             if (step % 10 == 8)
             {
-                topology = Topology.Decode(GoalHistory.Shorten(topology, allowsTables ? map : null).Encode());
+                topology = Topology.Decode(GoalHistory.Shorten(topology, map).Encode());
                 Assert.True(topology.HasChanged);
-                Assert.True(allowsTables ? topology.PastGoals.Length == 1 : topology.Keyspaces.All(static keyspace => keyspace.FounderTable.IsEmpty));
+                Assert.Single(topology.PastGoals);
             }
         }
     }
@@ -39,7 +39,7 @@ public sealed class GoalHistoryTests
     {
         var topology = Topologies.Create(16, 3, 1, 1, 1).With(Topologies.Datacenter(1, 2)).With(Topologies.Datacenter(1, 3)).Add("orders", new BucketCount(4));
 
-        var shortened = Topology.Decode(GoalHistory.Shorten(topology, placement: null).Encode());
+        var shortened = Topology.Decode(GoalHistory.Shorten(topology, PlacementMap.Create(topology)).Encode());
 
         Assert.Single(shortened.PastGoals);
         Assert.True(Assert.Single(shortened.Keyspaces) is { Layout.IsRing: true, FounderTable.IsEmpty: true });

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Requests;
 using Xunit.Abstractions;
@@ -167,28 +166,6 @@ public sealed class ContentionTests(ITestOutputHelper output) : IDisposable
             Assert.Equal(WriteStatus.Applied, _store.Run(at, () => WriteAsync(at, puts)).Status);
             Assert.InRange((_store.Now - began) / RoundTrip, 1, 3.1);
         }
-    }
-
-    [Theory]
-    [InlineData(0.1, 0)]
-    [InlineData(0.9, 128)]
-    public void AbandonedTransaction_IsResolved_BeforeTheUpgradeIsFinalized(double lifetime, int committed)
-    {
-        _store.Configure(static own => own with { Program = new(7, FeatureLevels.Hardening, "0.6.0") });
-        Start();
-        var keys = Draw(128, 1_000_000);
-        if (committed == 0)
-        {
-            _store.Network.Cut(VirtualCluster.IdOf(1), VirtualCluster.IdOf(3));
-        }
-
-        _ = _store.Begin(1, () => WriteAsync(1, new([], [.. keys.Select(Put)])));
-        _store.World.RunFor(lifetime * RoundTrip);
-        _store.Kill(1);
-        _store.World.RunFor(RoundTrip);
-
-        var read = _store.Run(2, () => WriteAsync(2, new([], [.. keys.Select(static key => Operation.Get(key))])));
-        Assert.Equal((WriteStatus.Applied, committed), (read.Status, read.Steps.Sum(static step => step.Records.Length)));
     }
 
     private static Operation Put(StoreKey key) => Operation.Put(key, "1"u8.ToArray());

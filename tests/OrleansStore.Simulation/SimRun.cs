@@ -194,9 +194,9 @@ internal sealed class SimRun : IDisposable
     private void DisturbRest()
     {
         var kind = World.Random.Next(4) == 0 ? SimFaultKind.BitFlip : SimFaultKind.TableDamage;
-        if (_cluster.Faults.Uses(SimFeatures.Files | SimFeatures.Upgrades))
+        if (_cluster.Faults.Uses(SimFeatures.Files))
         {
-            // The buckets of files never sleep here, and the first release repairs nothing.
+            // The buckets of files never sleep here.
             return;
         }
 

@@ -1,9 +1,7 @@
 using OrleansStore.Archive.Manifests;
 using OrleansStore.Archive.Writing;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Wire;
@@ -34,7 +32,6 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
     /// <exception cref="StoreException">The message tells the operator why no backup can be taken.</exception>
     public async Task RunAsync(BackupWriter writer, CancellationToken cancellationToken)
     {
-        await LevelGate.RequireAsync(router.Status, router.Time, "A backup", cancellationToken);
         for (var cuts = 1; ; cuts++)
         {
             await using var cut = await new CutFinder(router, silo, random, hold).FindAsync(cancellationToken);
@@ -57,7 +54,6 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
     /// <exception cref="StoreException">The message tells the operator why there is none.</exception>
     public async Task<(Cut Cut, CutReader Reader)> OpenAsync(CancellationToken cancellationToken)
     {
-        await LevelGate.RequireAsync(router.Status, router.Time, "A consistent export", cancellationToken);
         var cut = await new CutFinder(router, silo, random, hold).FindAsync(cancellationToken);
         return (cut, new CutReader(cut, router, silo));
     }
@@ -122,10 +118,9 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         var reader = new CutReader(cut, router, silo);
         var buckets = cut.Placement.In(keyspace.Id)!.Buckets.ToList();
         var blocks = new BlockReader(await router.Directory.OpenAsync(keyspace.Name, cancellationToken));
-        var usesLayers = router.Environment.Client.FeatureFloor >= FeatureLevels.Contention;
         var leases = LeasedRecords.Of(cut, keyspace.Id, reader, cancellationToken);
-        var copier = new BucketCopier(blocks, leases, writer.IsEncrypted, cut.Time) { KeepsUnusedBlocks = usesLayers && writer.Options.IsFrequent };
-        var saver = new BucketSaver(cut, reader, keyspace, copier, writer) { Origin = Interlocked.Read(ref _origin), UsesLayers = usesLayers };
+        var copier = new BucketCopier(blocks, leases, writer.IsEncrypted, cut.Time) { KeepsUnusedBlocks = writer.Options.IsFrequent };
+        var saver = new BucketSaver(cut, reader, keyspace, copier, writer) { Origin = Interlocked.Read(ref _origin) };
         await Workers.ForEachAsync(buckets, ConcurrentBuckets, saver.SaveAsync, cancellationToken);
         if (!blocks.Unreadable.IsEmpty)
         {

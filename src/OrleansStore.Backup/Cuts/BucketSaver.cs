@@ -21,9 +21,6 @@ internal sealed class BucketSaver(Cut cut, CutReader reader, KeyspaceStatus keys
     /// <inheritdoc cref="BucketPosition.Origin"/>
     public required ulong Origin { get; init; }
 
-    /// <summary>Whether all silos can list changes, and read layers.</summary>
-    public required bool UsesLayers { get; init; }
-
     public async Task SaveAsync(BucketId id, CancellationToken cancellationToken)
     {
         // The halves of an open doubling are saved as one bucket. Indexes only grow, so their sum stays the same only if both do.
@@ -44,7 +41,7 @@ internal sealed class BucketSaver(Cut cut, CutReader reader, KeyspaceStatus keys
         var position = new BucketPosition(Origin, index, decided.Max(static half => half.Revision.Value), decided.Any(static half => half.HadPrepared));
         var prepared = new ChangedKeys(writer.IsEncrypted, maxKeys: int.MaxValue, MaxPreparedKeyBytes);
         LayerBasis? basis = null;
-        if (UsesLayers && decided is [var bucket] && await reader.TryAddPreparedChangesAsync(bucket, prepared, cancellationToken) && !prepared.IsFull)
+        if (decided is [var bucket] && await reader.TryAddPreparedChangesAsync(bucket, prepared, cancellationToken) && !prepared.IsFull)
         {
             basis = new LayerBasis(bucket.CutRevision.Value, DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds))
             {

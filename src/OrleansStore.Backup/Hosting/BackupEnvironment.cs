@@ -16,7 +16,6 @@ namespace OrleansStore.Backup.Hosting;
 /// <param name="Work">Runs the checks of the schedules.</param>
 /// <param name="MaxResumedObjects">How many objects of failed runs a backup can reuse.</param>
 /// <param name="ReadTopology">Returns the current topology.</param>
-/// <param name="ReadFeatureLevel">Returns the feature level of the store.</param>
 internal sealed record BackupEnvironment(
     IStoreService Store, Func<BackupWriter, CancellationToken, Task> CopyAsync, TimeProvider Time, IRandomSource Random, TaskScheduler Scheduler,
-    ILogger Logger, WorkGroup Work, int MaxResumedObjects, Func<Topology> ReadTopology, Func<ushort> ReadFeatureLevel);
+    ILogger Logger, WorkGroup Work, int MaxResumedObjects, Func<Topology> ReadTopology);

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Backup.Hosting;
 
@@ -36,12 +35,7 @@ internal sealed class TargetLock(BackupEnvironment environment, string name, str
     /// <summary>Runs work under the lock, as <see cref="RunnerLock.TryRunAsync"/> does.</summary>
     public async Task<bool> TryRunAsync(TimeSpan wait, Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
-        if (environment.ReadFeatureLevel() < FeatureLevels.GrowingKeyspaces)
-        {
-            return await TryAsync(RunnerLock.Name, work, cancellationToken);
-        }
-
-        // An operation that began before the upgrade was finalized may still be running.
+        // A server of release 0.8 may still run an operation that began before that upgrade was finalized.
         if (await RunnerLock.MayBeHeldAsync(environment.Store, RunnerLock.Name, cancellationToken)
             && !await TryAsync(RunnerLock.Name, DoNothingAsync, cancellationToken))
         {

@@ -1,9 +1,7 @@
 using OrleansStore.Archive.Reading;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Schedules;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service;
-using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Backup.Requests;
 
@@ -21,10 +19,9 @@ internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule
     protected override async Task<BackupSchedule?> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
         BackupSpec.CheckExcluded(schedule?.Excluded ?? [], Router.Map.Topology);
-        if (schedule?.Every < BackupSchedule.MinEveryOfOlderReleases)
+        if (schedule?.Every < TimeSpan.FromMinutes(1))
         {
             RequireListable(schedule);
-            await LevelGate.RequireAsync(Router.Status, Router.Time, FeatureLevels.Contention, "An interval below one minute", cancellationToken);
         }
 
         await service.Guard.CheckAsync(service.Folder(target), cancellationToken);

@@ -1,5 +1,4 @@
 using OrleansStore.Archive.Manifests;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Status;
@@ -88,7 +87,7 @@ internal static class RestorePlan
     }
 
     /// <summary>Refuses plans that would destroy locked files, or whose versioned directories the store cannot take.</summary>
-    public static void CheckVersions(List<KeyspaceRestore> plans, Topology topology, ushort level)
+    public static void CheckVersions(List<KeyspaceRestore> plans, Topology topology)
     {
         if (plans.Find(plan => plan.Replaces && topology.HasLockedFiles(plan.Spec.Name)) is { Spec.Name: var name })
         {
@@ -97,24 +96,10 @@ internal static class RestorePlan
 
         var added = plans.Where(static plan => !plan.IsResumed).Sum(static plan => plan.Source.GetVersions().Count);
         var replaced = plans.Where(static plan => plan.Replaces).Sum(plan => topology.FindKeyspace(plan.Spec.Name)?.Rules.Versions.Count ?? 0);
-        if (added > 0 && level < FeatureLevels.Growth)
-        {
-            throw Refuse($"The backup has versions of files, which need feature level {FeatureLevels.Growth}. Finalize the upgrade first.");
-        }
 
         if (topology.KeyspaceSet.ListVersioned().Sum(static each => each.Rules.Count) - replaced + added > VersionRules.MaxCount)
         {
             throw Refuse($"The store would have more than {VersionRules.MaxCount} buckets with versioning.");
-        }
-    }
-
-    /// <summary>Refuses to restore lifecycle rules while a server may run that does not know how to pause them.</summary>
-    public static void CheckLifecycleRules(int buckets, ushort level)
-    {
-        if (buckets > 0 && level < FeatureLevels.Growth)
-        {
-            const string Reason = "The backup has lifecycle rules, by which release 0.4 would delete the restored files again.";
-            throw new StoreException(ErrorCode.NotUpgraded, $"{Reason} Finalize the upgrade first. Nothing was restored.");
         }
     }
 

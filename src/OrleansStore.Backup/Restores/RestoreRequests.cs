@@ -3,7 +3,6 @@ using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Service;
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
 
@@ -45,7 +44,6 @@ internal sealed class RestoreRequest(RestoreSpec spec) : BackupRequest<Operation
 
     protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
     {
-        await LevelGate.RequireAsync(Router.Status, Router.Time, "A restore", cancellationToken);
         var (target, folder) = await service.FindAsync(spec.Backup, spec.Target, RetryTime, cancellationToken);
         var reader = await BackupReader.OpenAsync(folder, spec.Backup, cancellationToken);
         await new RestoreRun(Router, reader, spec).PlanAsync(cancellationToken);

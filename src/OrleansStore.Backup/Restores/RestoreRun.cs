@@ -31,7 +31,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         var plans = RestorePlan.Make(spec, SelectVersioning(reader.Manifest), router.Map.Topology, router.Wall);
         RestorePlan.CheckAccess(reader.Manifest.Summary, BackupService.Of(router).StoreId, router.Access.Mode);
-        RestorePlan.CheckVersions(plans, router.Map.Topology, router.Environment.Client.FeatureFloor);
+        RestorePlan.CheckVersions(plans, router.Map.Topology);
         foreach (var plan in plans.Where(static plan => plan.FillsExisting))
         {
             var existing = await router.Directory.OpenAsync(plan.Spec.Name, cancellationToken);
@@ -58,7 +58,6 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     {
         var contents = await VerifyAsync(await PlanAndCheckDefaultAsync(cancellationToken), operation, cancellationToken);
         _selectedVersioning = contents.Values.First().SelectedVersioning;
-        RestorePlan.CheckLifecycleRules(contents.Values.Sum(static each => each.PausedBuckets), router.Environment.Client.FeatureFloor);
         var access = spec.Keyspace is null
             ? new AccessMerge(AccessRecords.ToTable(contents.Values.SelectMany(static each => each.SystemRecords).Where(IsAccessRecord)), spec.WithCredentials)
             : null;

@@ -11,7 +11,6 @@ namespace OrleansStore.Backup.Schedules;
 internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
 {
     public static readonly TimeSpan MinEvery = TimeSpan.FromSeconds(10);
-    public static readonly TimeSpan MinEveryOfOlderReleases = TimeSpan.FromMinutes(1);
     public static readonly TimeSpan MaxEvery = TimeSpan.FromDays(30);
 
     private const string Off = "off";

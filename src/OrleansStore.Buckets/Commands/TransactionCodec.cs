@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text;
 using OrleansStore.Buckets.Binary;
-using OrleansStore.Buckets.Restores;
 
 namespace OrleansStore.Buckets.Commands;
 
@@ -162,11 +161,6 @@ public static class TransactionCodec
             throw new CorruptionException($"{Subject} contains an invalid request: {e.Message}", e);
         }
     }
-
-    /// <summary>Whether the transaction is ordered, belongs to files or has an increment with an expiry. All need feature level 3.</summary>
-    internal static bool NeedsLevel3(Transaction transaction) =>
-        transaction.Ordered is not null || transaction.UsesFiles || transaction.GrantsLevel3Lease || RestoreStep.IsStep(transaction)
-        || (transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement));
 
     internal static int MeasureOperation(Operation operation) => 1 + KeyOverheadBytes + operation.Key.Bytes.Length
         + (operation.Kind is OperationKind.Put or OperationKind.Lock ? MeasurePut(operation) : StepCodec.Measure(operation))

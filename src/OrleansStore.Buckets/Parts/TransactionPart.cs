@@ -14,8 +14,6 @@ public sealed class TransactionPart
     /// <summary>The most buckets that a transaction can have: one for each guard and operation, so that no split makes it too wide.</summary>
     public const int MaxBuckets = StoreLimits.MaxGuards + StoreLimits.MaxOperations;
 
-    internal const int MaxBucketsBeforeLevel4 = 128;
-
     /// <summary>The longest time for which a prepared part can be reserved for its sender to resolve.</summary>
     public static readonly TimeSpan MaxPatience = TimeSpan.FromMinutes(10);
 
@@ -80,8 +78,6 @@ public sealed class TransactionPart
 
     /// <summary>The outcome that the attempt presumes if there is a second branch. Attempts differ in it, so <see cref="Content"/> omits it.</summary>
     internal Presumption Presumed { get; init; }
-
-    internal bool NeedsLevel4 => Transaction.HasOtherwise || Transaction.UsesRanges || GivenContent is not null || Others.Length >= MaxBucketsBeforeLevel4;
 
     /// <summary>
     /// Whether a transaction can be prepared. It cannot take a lock, write a lease or another system record, or be one batch of a prefix deletion.

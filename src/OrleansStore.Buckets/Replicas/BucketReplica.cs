@@ -81,12 +81,6 @@ public sealed class BucketReplica : ISnapshotSource
     /// <summary>Whether this replica leads, has the records, and has applied every change of the members that its log holds.</summary>
     public bool CanChangeMembers => _parts.Members.CanChangeMembers && !Split.IsPending;
 
-    /// <summary>The level at which a command proposed now will be applied. Requests that need a higher level must be rejected.</summary>
-    /// <remarks>
-    /// The upgrade precedes the command in the log, or is appended together with it. If a leader change discards the upgrade, it also discards the command.
-    /// </remarks>
-    public ushort LevelOfProposals => _parts.Duties.Settings.LevelOfProposals;
-
     /// <summary>The time until which the replica grants no vote. The next activation in this process starts with this value.</summary>
     public MonotonicTime PromisedUntil => _core.PromisedUntil;
 
@@ -187,6 +181,7 @@ public sealed class BucketReplica : ISnapshotSource
     internal long AffordableHistoryBytes { get => _parts.Duties.History.AffordableBytes; set => _parts.Duties.History.AffordableBytes = value; }
 
     /// <summary>The feature level that every possible host of a member supports. It never decreases. An awake leader upgrades the bucket to it.</summary>
+    /// <remarks>The upgrade precedes the leader's next command in the log. If a leader change discards the upgrade, it also discards the command.</remarks>
     public ushort FeatureFloor { get => _parts.Duties.Settings.FeatureFloor; set => _parts.Duties.Settings.FeatureFloor = value; }
 
     /// <summary>The policy in the current topology. A leader appends it to the log before its next command.</summary>
@@ -438,7 +433,7 @@ public sealed class BucketReplica : ISnapshotSource
     public bool TryExpect(ReplicaTime time, ReplicaId newcomer)
     {
         _parts.Clock.Set(time);
-        return _parts.Members.TryExpect(newcomer, LevelOfProposals);
+        return _parts.Members.TryExpect(newcomer);
     }
 
     /// <summary>Tells the leader that a member has a snapshot with all records on its disk.</summary>

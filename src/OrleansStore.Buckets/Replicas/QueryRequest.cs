@@ -11,6 +11,6 @@ namespace OrleansStore.Buckets.Replicas;
 /// <param name="Deadline">When the client stops waiting.</param>
 public sealed record QueryRequest(Transaction Transaction, Revision? Since, MonotonicTime Deadline) : BucketRequest(Deadline)
 {
-    /// <summary>Whether any replica answers at once from its own state, because the caller will validate the answer. From feature level 7 on.</summary>
+    /// <summary>Whether any replica answers at once from its own state, because the caller will validate the answer.</summary>
     internal bool MayBeStale { get; init; }
 }

@@ -61,13 +61,13 @@ internal sealed class ReplicaParts
         Dropper = new RecordDropper(core, Applied, Uncommitted, Conditions, Snapshots, Members);
 
         // The handling of requests, sleep, and the output of the core.
-        var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership, Flushes);
+        var admission = new WriteAdmission(Applied, Conditions, Leadership, Flushes);
         var overdue = new OverdueRecords(core, Applied, Clock, Blocked, Conditions, options.MaxClockDifference);
         var reader = new StateReader(core, Applied, Uncommitted, Clock, background, Backlog, Responder, replyMemory, Conditions, overdue, options);
         Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, SplitGate, overdue, Responder);
         var turns = new KeyTurns(Clock, Conditions);
         Votes = new VoteHandler(
-            core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, replyMemory, Responder, Duties.History,
+            core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Acknowledgements, replyMemory, Responder, Duties.History,
             new DeadlockRule(Applied, Clock, Conditions, Proposals, Blocked), turns, options.Raft.TickInterval);
         var writes = new WriteHandler(Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder, Duties.History, turns);
         var nearby = new NearbyHandler(core, Conditions, Replay, SplitGate, Forwarded, Reads, Responder);

@@ -22,20 +22,20 @@ public static class FeatureLevels
     /// <summary>The level from which a replica may keep its state in tables. No earlier release reads those.</summary>
     internal const ushort Tables = Trimming;
 
-    /// <summary>The level of release 0.5. The manual's page on upgrades lists the changes that wait for it.</summary>
+    /// <summary>The level of release 0.5.</summary>
     internal const ushort Growth = 5;
 
-    /// <summary>The level of release 0.6. The release notes list the changes that wait for it.</summary>
+    /// <summary>The level of release 0.6.</summary>
     internal const ushort Hardening = 6;
 
-    /// <summary>The level of release 0.7. The release notes list the changes that wait for it.</summary>
-    internal const ushort Contention = 7;
-
-    /// <summary>The level of release 0.8. The release notes list the changes that wait for it.</summary>
+    /// <summary>The level of release 0.8. Level 7 changed nothing in the state of a bucket.</summary>
     internal const ushort GrowingKeyspaces = 8;
 
     /// <summary>The level of release 0.9. From here on a growing keyspace remembers each request only in the slots of its keys.</summary>
     internal const ushort RequestSlots = 9;
+
+    /// <summary>The lowest level of a running store. A bucket is below it while it replays an old log, and until its leader is next awake.</summary>
+    public const ushort Oldest = GrowingKeyspaces;
 
     /// <summary>The highest level that this version knows; what a member announces.</summary>
     public const ushort Supported = RequestSlots;

@@ -16,7 +16,7 @@ public sealed record AccessControlOptions
 
     /// <summary>
     /// The least strict mode that this process obeys. At each start, it raises the mode of the store to this one. It never lowers it, so the default,
-    /// <see cref="AccessMode.Off"/>, follows the store. Any other mode needs a new store or a finalized upgrade.
+    /// <see cref="AccessMode.Off"/>, follows the store.
     /// </summary>
     /// <remarks>A process that listens beyond loopback starts only if access control is on, or if you have set <see cref="AccessMode.Off"/> yourself.</remarks>
     public AccessMode Mode { get => _mode ?? AccessMode.Off; init => _mode = value; }

@@ -16,11 +16,7 @@ internal sealed class AccessModeRaiser(AccessMode setting, StoredAccessMode stor
     // The process obeys its setting in any case, so a missing majority delays its start only by this time.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(5);
 
-    private volatile bool _waitsForUpgrade;
     private volatile bool _isDone;
-
-    /// <summary>Whether the datacenter serves nothing, because an older release could still take part in the store.</summary>
-    public bool WaitsForUpgrade => _waitsForUpgrade;
 
     /// <summary>Whether the stored mode has been as strict as the setting at some time since the start.</summary>
     public bool IsDone => _isDone;
@@ -34,12 +30,6 @@ internal sealed class AccessModeRaiser(AccessMode setting, StoredAccessMode stor
             return;
         }
 
-        for (_waitsForUpgrade = true; !stored.IsUpgraded; await uplink.Changed.TryWaitUntilAsync(() => stored.IsUpgraded, RetryInterval, work.Stopping))
-        {
-            uplink.CheckUpgrade();
-        }
-
-        _waitsForUpgrade = false;
         work.Start("access-mode", new Pacing(Stagger * uplink.Topology.Silos.Count(each => each.Id < uplink.Local.Id), RetryInterval), RaiseAsync);
         await uplink.Changed.TryWaitUntilAsync(() => stored.Current >= setting || _isDone || uplink.IsRemoved || uplink.IsJoining, StartTimeout, work.Stopping);
     }

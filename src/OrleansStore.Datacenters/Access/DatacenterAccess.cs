@@ -15,12 +15,6 @@ namespace OrleansStore.Datacenters.Access;
 /// <remarks>Safe for concurrent use.</remarks>
 internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, IDisposable
 {
-    private static readonly ReadinessReason UpgradeReason = new(
-        ReadinessCodes.Unavailable,
-        "Because of its setting --access, this datacenter serves nothing until no older release can take part in the store. That needs all datacenters to " +
-        "be connected and to run this release, and an existing store needs `ostore upgrade finalize`.",
-        IsBlocking: true);
-
     private readonly DatacenterOptions _options;
     private readonly IDatacenterUplink _uplink;
     private readonly TimeProvider _time;
@@ -89,11 +83,7 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
     public void OnServing() => Volatile.Write(ref _pollingSince, _time.GetTimestamp());
 
     /// <summary>Adds the reasons and warnings of access control.</summary>
-    public Readiness AddTo(Readiness readiness)
-    {
-        var reasons = readiness.Reasons.AddRange(ListWarnings());
-        return new Readiness(Raiser.WaitsForUpgrade ? reasons.Insert(0, UpgradeReason) : reasons);
-    }
+    public Readiness AddTo(Readiness readiness) => new(readiness.Reasons.AddRange(ListWarnings()));
 
     public async ValueTask<AccessModeStatus> ReadAsync()
     {

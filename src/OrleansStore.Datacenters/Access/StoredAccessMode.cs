@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Datacenters.Access;
 
@@ -22,9 +20,6 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
     private Epoch _since = uplink.Topology.AccessMode == AccessMode.Off ? Epoch.None : uplink.Topology.Epoch;
 
     public AccessMode Current => uplink.Topology.AccessMode;
-
-    /// <summary>Whether no older release can open the data of any datacenter.</summary>
-    public bool IsUpgraded => uplink.FeatureFloor >= FeatureLevels.Restore;
 
     /// <summary>Checks the topology for a new mode.</summary>
     /// <param name="onChanged">Receives the new mode. Calls do not overlap, and are in the order of the epochs.</param>
@@ -57,27 +52,15 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
     }
 
     /// <summary>Sets the mode, and waits briefly until the reachable silos obey it.</summary>
-    /// <exception cref="StoreException">The data is not upgraded, or too few datacenters responded in time.</exception>
+    /// <exception cref="StoreException">Too few datacenters responded in time.</exception>
     public Task SetAsync(AccessMode mode, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
-        if (!IsUpgraded && mode == AccessMode.Off)
-        {
-            return uplink.Topology;
-        }
-
-        if (!await uplink.Changed.TryWaitUntilAsync(() => IsUpgraded, uplink.PendingUpgrade is null ? LevelGate.Timeout : TimeSpan.Zero, token))
-        {
-            throw new StoreException(
-                ErrorCode.NotUpgraded,
-                "An older release without access control could still open the data. Finish the upgrade first, with `ostore upgrade finalize`.");
-        }
-
         var next = await _agreement.ChangeAsync(topology => topology.WithAccessMode(mode), token);
         await _agreement.AwaitReachableAsync(next.Epoch, token);
         return next;
     }, cancellationToken);
 
-    /// <summary>Makes the mode at least as strict as the given one. The data must be upgraded.</summary>
+    /// <summary>Makes the mode at least as strict as the given one.</summary>
     /// <exception cref="StoreException">This datacenter cannot propose yet, or too few datacenters responded in time.</exception>
     public Task RaiseAsync(AccessMode mode, CancellationToken cancellationToken) => _agreement.InTimeAsync(
         token => _agreement.ChangeAsync(topology => topology.AccessMode < mode ? topology.WithAccessMode(mode) : topology, token), cancellationToken);

@@ -1,5 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Datacenters.Uplinks;
@@ -16,14 +14,12 @@ internal sealed class BlockNetwork(IDatacenterUplink uplink) : IBlockNetwork
 
     public IReadOnlyList<Neighbor> ListNeighbors()
     {
-        // Until the store is upgraded, a silo of an older release may run.
-        var silos = uplink.FeatureFloor >= FeatureLevels.Restore ? Silos?.Others ?? [] : [];
-        var peers = uplink.HeldLinks?.Status().Where(static link => link is { State: LinkState.Up, FeatureLevel: >= PeerIdentity.BlocksLevel }) ?? [];
+        var silos = Silos?.Others ?? [];
+        var peers = uplink.HeldLinks?.Status().Where(static link => link.State == LinkState.Up) ?? [];
         return [.. peers.Select(static link => new Neighbor(link.Peer, Silo: null)), .. silos.Select(silo => new Neighbor(uplink.Local.Id, silo.Text))];
     }
 
-    public bool IsUp(SiloId silo) => silo == uplink.Local.Id
-        || (uplink.Links.StateOf(silo) == LinkState.Up && uplink.Links.FeatureLevelOf(silo) >= PeerIdentity.BlocksLevel);
+    public bool IsUp(SiloId silo) => silo == uplink.Local.Id || uplink.Links.StateOf(silo) == LinkState.Up;
 
     public TimeSpan RoundTripTo(SiloId silo) => silo == uplink.Local.Id
         ? TimeSpan.Zero

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files;
@@ -54,9 +53,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         });
         Router = router;
         Keeping = new KeepingService(
-            new KeepingEnvironment(
-                uplink.Local, router, silo.Contents, Node.Control, () => uplink.FeatureFloor >= FeatureLevels.Restore, environment.Random,
-                environment.Logger)
+            new KeepingEnvironment(uplink.Local, router, silo.Contents, Node.Control, environment.Random, environment.Logger)
             {
                 BlockBytes = options.Blocks.Requests.BlockBytes,
             },
@@ -69,7 +66,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             MemoryBytes = memoryBytes,
         };
         _uplink = uplink;
-        var known = new SiloDisks(Node, Keeping.Registry, () => uplink.FeatureFloor >= FeatureLevels.Restore, () => router.Status.NotReadyReason is null);
+        var known = new SiloDisks(Node, Keeping.Registry);
         var catalog = new RoutedBlockCatalog(router, options.Blocks.Upkeep.RequestTimeout);
         var rewriting = new BlockRewriting(
             async (keyspace, key, token) => await Keeping.Context.Encryptor.EncryptAsync(await catalog.OpenAsync(keyspace, token), key, token),

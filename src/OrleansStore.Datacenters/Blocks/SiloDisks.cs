@@ -11,9 +11,7 @@ namespace OrleansStore.Datacenters.Blocks;
 /// <remarks>The processes that share a database count as one silo.</remarks>
 /// <param name="node">The source of the reports.</param>
 /// <param name="registry">The disk records.</param>
-/// <param name="hasFiles">Returns whether the feature level of the data allows files.</param>
-/// <param name="isReady">Returns whether the datacenter serves, and therefore knows that level.</param>
-internal sealed class SiloDisks(TransferNode node, DiskRegistry registry, Func<bool> hasFiles, Func<bool> isReady)
+internal sealed class SiloDisks(TransferNode node, DiskRegistry registry)
 {
     private StoreSilo Local => node.Context.Environment.Local;
 
@@ -45,11 +43,6 @@ internal sealed class SiloDisks(TransferNode node, DiskRegistry registry, Func<b
     /// <returns>False if the store does not answer now, which has its own warnings.</returns>
     public async Task<bool> TryRefreshAsync(DiskId? absent, CancellationToken cancellationToken)
     {
-        if (!hasFiles())
-        {
-            return isReady();
-        }
-
         try
         {
             await registry.ReadAsync(cancellationToken);

@@ -29,7 +29,7 @@ internal sealed partial class PostgresDataDirectory : IDataDirectory
         _retry = new OutageRetry(home.Name, environment.Time, environment.Logger);
 
         // Silos that share a database retry in SharedUplink, which also lets another silo take over the links.
-        Formation = new DatabaseFormationStorage(home, isShared, isShared ? null : _retry);
+        Formation = new DatabaseFormationStorage(home, isShared ? null : _retry);
     }
 
     public IFormationStorage Formation { get; }
@@ -101,7 +101,7 @@ internal sealed partial class PostgresDataDirectory : IDataDirectory
         try
         {
             // A database that is in doubt must not get the note: the next start would take it as proof that nothing is missing.
-            var formation = new DatabaseFormationStorage(_home, !_isExclusive, retry: null);
+            var formation = new DatabaseFormationStorage(_home, retry: null);
             if (await formation.FindSuspicionAsync() is null && await formation.ReadHistoryAsync() is { IsOutdated: false } history)
             {
                 await formation.WriteHistoryAsync(history.ToClosed());

@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Logging;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.DataDirectories;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Datacenters.Encryption;
@@ -42,29 +40,15 @@ internal static partial class EncryptionStartup
     }
 
     /// <summary>Checks the keys against the keyring, if there is one. Without keys, checks that the data is not encrypted.</summary>
-    /// <exception cref="MasterKeyException">The keys are missing or wrong, or the data is not upgraded yet. Nothing was changed.</exception>
+    /// <exception cref="MasterKeyException">The keys are missing or wrong. Nothing was changed.</exception>
     public static async Task UnlockAsync(IDataDirectory home, MasterKeys? keys, string datacenter, DatacenterEnvironment environment)
     {
-        // The previous release cannot open encrypted data, and the store promises a rollback to it until the upgrade is finalized. An empty folder or
-        // database has nothing to roll back, so it is encrypted from its first write.
-        if (keys is not null && home.Formation.Identity is not null && !await home.IsEncryptedAsync()
-            && await home.Formation.ReadAsync() is { MinimumLevels.Own: < FeatureLevels.Restore and var level } record && !IsBeingCreated(record, environment))
-        {
-            throw new MasterKeyException(
-                $"{datacenter} cannot turn on encryption yet: its data is at feature level {level}, and encryption needs level {FeatureLevels.Restore}. " +
-                "Nothing was changed. Start it without the encryption key, run `ostore upgrade finalize`, and then restart it with the key.");
-        }
-
         await home.UnlockAsync(keys);
         if (keys is not null)
         {
             LogUnlocked(environment.Logger, datacenter, keys.CurrentId);
         }
     }
-
-    /// <summary>A new store has the first level for a moment, with an upgrade that is due at once. A crash or a second silo can meet that moment.</summary>
-    private static bool IsBeingCreated(FormationRecord record, DatacenterEnvironment environment) =>
-        record.MinimumLevels.Own == FeatureLevels.Initial && record.Upgrade.DueLevel(environment.Time.GetUtcNow()) >= FeatureLevels.Restore;
 
     [LoggerMessage(6400, LogLevel.Information, "{Datacenter} encrypts its data at rest, with master key {MasterKey}")]
     private static partial void LogUnlocked(ILogger logger, string datacenter, string masterKey);

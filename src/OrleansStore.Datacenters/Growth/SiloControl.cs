@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
@@ -93,7 +92,6 @@ internal sealed class SiloControl(BucketSilo local, TopologyAgreement agreement,
         }
 
         RequireServing();
-        await LevelGate.RequireAsync(status, local.Time, FeatureLevels.Trimming, "Adding a silo", cancellationToken);
         var replaced = local.Placement.Topology.LivingSilos()
             .FirstOrDefault(each => registration.Name is { } name ? each.Name == name : _addresses.Describe(each) == registration.Address);
         var loss = replaced is null || registration.Store != StoreId.None ? Unchecked : await local.AdviseLossAsync(replaced.Id);

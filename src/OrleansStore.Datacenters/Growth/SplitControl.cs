@@ -1,16 +1,14 @@
 using System.Collections.Immutable;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Silos;
 
 namespace OrleansStore.Datacenters.Growth;
 
 /// <summary>Opens and cancels the doublings of keyspaces, and reports their progress. The leaders of the buckets carry them out.</summary>
-internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement, IStoreStatusSource status) : ISplitControl
+internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement) : ISplitControl
 {
     /// <summary>The reasons that the leaders have last given for the doublings that do not advance.</summary>
     public ImmutableDictionary<KeyspaceId, SplitObstacle> Obstacles { get; set; } = [];
@@ -23,7 +21,6 @@ internal sealed class SplitControl(BucketSilo local, TopologyAgreement agreement
         var next = ReplicaMemory.Require(map.Topology, Order(map.Topology, keyspace, buckets), local);
         if (!ReferenceEquals(next, map.Topology))
         {
-            await LevelGate.RequireAsync(status, local.Time, FeatureLevels.Trimming, "A split", cancellationToken);
             if (IdOf(next, keyspace) is var id && buckets > WantedCountOf(map.Topology, id))
             {
                 RequireSpace(map.Topology, id, await LoadSurvey.AskAsync(local, map.Topology.Silos));

@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Keyspaces;
-using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Silos;
 using OrleansStore.Service.Work;
@@ -74,8 +72,7 @@ internal sealed partial class SplitUpkeep(BucketSilo local, TopologyAgreement ag
         {
             if (PlanOf(map) is { IsOpen: true } plan && local.HasSettled(map) && map.PrimaryOf(map.Buckets.First()) == local.Local)
             {
-                var spreads = plan.Spreads || plan.Grows || ((IBucketClient)local).FeatureFloor >= FeatureLevels.GrowingKeyspaces;
-                next = (next ?? whole.Topology.Renew()).AmendWithPlan(map.Keyspace, plan with { Done = (byte)(plan.Done + 1), Spreads = spreads });
+                next = (next ?? whole.Topology.Renew()).AmendWithPlan(map.Keyspace, plan with { Done = (byte)(plan.Done + 1), Spreads = true });
             }
         }
 

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
@@ -23,7 +22,7 @@ internal sealed class VoteUpkeep(BucketSilo local, IDatacenterUplink uplink, Top
         }
 
         var proposer = topology.LivingSilos().FirstOrDefault(silo => local.IsReachable(silo.Id));
-        if (uplink.FeatureFloor > FeatureLevels.Trimming && proposer?.Id == local.Local)
+        if (proposer?.Id == local.Local)
         {
             var epochs = await local.AskEpochsAsync();
             if (topology.SettleVotes([.. epochs.Keys.Where(silo => epochs[silo] >= topology.Epoch)]) is { } next)

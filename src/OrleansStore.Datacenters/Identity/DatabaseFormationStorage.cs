@@ -7,9 +7,8 @@ namespace OrleansStore.Datacenters.Identity;
 /// Stores the cluster bootstrap (formation) state in a database. The record and the identity share one row, which only the silo that holds the claim replaces.
 /// </summary>
 /// <param name="home">The database.</param>
-/// <param name="isShared">Whether several silos use it.</param>
 /// <param name="retry">Repeats calls while the database is unavailable; null to pass such failures on.</param>
-internal sealed class DatabaseFormationStorage(DatabaseHome home, bool isShared, OutageRetry? retry) : IFormationStorage
+internal sealed class DatabaseFormationStorage(DatabaseHome home, OutageRetry? retry) : IFormationStorage
 {
     public string RecordPath => $"the formation record in {home.Name}";
 
@@ -20,7 +19,7 @@ internal sealed class DatabaseFormationStorage(DatabaseHome home, bool isShared,
     public async ValueTask<FormationRecord?> ReadAsync() =>
         await QueryAsync(home.ReadRecordAsync) is { } bytes ? FormationRecord.Decode(RecordPath, bytes) : null;
 
-    public ValueTask WriteAsync(FormationRecord record) => ExecuteAsync(() => home.WriteRecordAsync(record.Encode(isReadByOne: !isShared)));
+    public ValueTask WriteAsync(FormationRecord record) => ExecuteAsync(() => home.WriteRecordAsync(record.Encode()));
 
     public ValueTask InitializeAsync(StoreIdentity identity) => ExecuteAsync(() => home.InitializeAsync(identity));
 

@@ -16,5 +16,5 @@ internal sealed class FormationFile(IFileSystem files, string folder)
 
     /// <summary>Replaces the record, atomically; durable on completion.</summary>
     /// <exception cref="IOException">The operating system failed. The file may hold either record until the folder is reopened and read.</exception>
-    public ValueTask WriteAsync(FormationRecord record) => _file.WriteAsync(record.Encode(isReadByOne: true));
+    public ValueTask WriteAsync(FormationRecord record) => _file.WriteAsync(record.Encode());
 }

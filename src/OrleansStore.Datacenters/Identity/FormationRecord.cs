@@ -26,7 +26,7 @@ namespace OrleansStore.Datacenters.Identity;
 ///     36    2  number of the own datacenter
 ///     38    2  number of founders
 ///     40    2  number of known incarnations
-///     42    2  the pending upgrade of the floor; see PendingRise. Bit 15: store.json and the log were set up. The first release ignores and drops it
+///     42    2  the pending upgrade of the floor; see ScheduledUpgrade. Bit 15, only before release 0.9: store.json and the log were set up
 ///     44    4  length of the topology
 ///     48    2  from format version 2 on: floor of these data
 ///     50    2  from format version 2 on: floor of the store
@@ -120,9 +120,7 @@ internal sealed record FormationRecord
         BucketCount = PeerIdentity.BucketCountOf(Topology),
     }.Validated();
 
-    /// <summary>Encodes the record.</summary>
-    /// <param name="isReadByOne">Whether the writing process is the only concurrent reader.</param>
-    public byte[] Encode(bool isReadByOne = false)
+    public byte[] Encode()
     {
         var topology = Topology.Encode();
         var version = MinimumLevels == MinimumFeatureLevels.Initial ? FirstVersion
@@ -136,18 +134,13 @@ internal sealed record FormationRecord
             HeaderBytesOf(version) + (PairBytes * (Founders.Length + Known.Length)) + topology.Length + register.Length + FormationFrame.ChecksumBytes];
         var target = bytes.AsSpan();
         target[6] = (byte)Phase;
-
-        // The first release treats a cleared flag as an unfinished set-up, completes it at startup, and thereby drops the fields that it does not know. Running
-        // that release therefore always resets the upgrade delay, even if no peer noticed. This is not done if several silos read the record, because a silo of
-        // that release would wait for the others to finish the set-up.
-        var isSetUpAside = isReadByOne && IsSetUp && Upgrade != ScheduledUpgrade.None && version == FirstVersion;
-        target[7] = (byte)((IsSetUp && !isSetUpAside ? SetUpFlag : 0) | (IsRemoved ? RemovedFlag : 0));
+        target[7] = (byte)((IsSetUp ? SetUpFlag : 0) | (IsRemoved ? RemovedFlag : 0));
         BinaryPrimitives.WriteUInt64LittleEndian(target[12..], Incarnation);
         BinaryPrimitives.WriteUInt128LittleEndian(target[20..], StoreId.Value);
         BinaryPrimitives.WriteUInt16LittleEndian(target[36..], Datacenter.Value);
         BinaryPrimitives.WriteUInt16LittleEndian(target[38..], (ushort)Founders.Length);
         BinaryPrimitives.WriteUInt16LittleEndian(target[40..], (ushort)Known.Length);
-        BinaryPrimitives.WriteUInt16LittleEndian(target[42..], (ushort)(Upgrade.Packed | (isSetUpAside ? SetUpBit : 0)));
+        BinaryPrimitives.WriteUInt16LittleEndian(target[42..], Upgrade.Packed);
         BinaryPrimitives.WriteInt32LittleEndian(target[44..], topology.Length);
         if (version != FirstVersion)
         {

@@ -30,10 +30,7 @@ public interface IHelloExchange
     /// </summary>
     void OnHello(PeerIdentity peer);
 
-    /// <summary>
-    /// Returns the history report for a peer of feature level 2 or later, or null if there is none yet. It may change whenever <see cref="OwnChanged"/> is
-    /// raised.
-    /// </summary>
+    /// <summary>Returns the history report for a peer, or null if there is none yet. It may change whenever <see cref="OwnChanged"/> is raised.</summary>
     PeerHistory? HistoryFor(PeerIdentity peer) => null;
 
     /// <summary>Called with a peer's history report from the link's current connections.</summary>
@@ -41,9 +38,7 @@ public interface IHelloExchange
     {
     }
 
-    /// <summary>
-    /// The local program and data versions for peers of feature level 3 or later, or null for none. It may change whenever <see cref="OwnChanged"/> is raised.
-    /// </summary>
+    /// <summary>The local program and data versions for peers, or null for none. It may change whenever <see cref="OwnChanged"/> is raised.</summary>
     PeerRelease? Release => null;
 
     /// <summary>Called with a peer's program and data versions from the link's current connections.</summary>
@@ -51,10 +46,7 @@ public interface IHelloExchange
     {
     }
 
-    /// <summary>
-    /// The local state of the topology register for peers of feature level 3 or later, or null for none. It may change whenever <see cref="OwnChanged"/> is
-    /// raised.
-    /// </summary>
+    /// <summary>The local state of the topology register for peers, or null for none. It may change whenever <see cref="OwnChanged"/> is raised.</summary>
     RegisterState? Register => null;
 
     /// <summary>Called with a peer's state of the topology register from the link's current connections.</summary>

@@ -20,7 +20,7 @@ public interface IMemberDirectory
     /// decreases. No event is raised when it increases, so callers read it when they need it.
     /// </summary>
     /// <remarks>A directory that does not know the level returns the lowest one, so that no newer format is written.</remarks>
-    ushort FeatureFloor => Buckets.StateMachine.FeatureLevels.Initial;
+    ushort FeatureFloor => Buckets.StateMachine.FeatureLevels.Oldest;
 
     /// <summary>Raised, on the links' scheduler, after <see cref="Members"/> has changed; the change is durable.</summary>
     event EventHandler? MembersChanged;

@@ -8,19 +8,14 @@ internal static class IdentityComparison
     /// <param name="peer">The peer's identity.</param>
     /// <returns>The first field that differs, with both values, or null if the identities are compatible.</returns>
     /// <remarks>
-    /// Epochs may differ, because the side with the older topology receives the newer one over this link. Only early releases, which support only the first
-    /// topology, are refused in that case. Feature levels may also differ, and the layer that writes formats uses the lowest.
+    /// Epochs may differ, because the side with the older topology receives the newer one over this link. Feature levels may also differ, and the
+    /// layer that writes formats uses the lowest.
     /// </remarks>
     public static string? FirstDifference(PeerIdentity own, PeerIdentity peer)
     {
         if (own.BucketCount != peer.BucketCount)
         {
             return Difference("bucket count", PeerIdentity.DescribeBuckets(own.BucketCount), PeerIdentity.DescribeBuckets(peer.BucketCount));
-        }
-
-        if (own.Epoch != peer.Epoch && Math.Min(own.FeatureLevel, peer.FeatureLevel) < PeerIdentity.ReleaseLevel)
-        {
-            return Difference("topology epoch", $"{own.Epoch}", $"{peer.Epoch}");
         }
 
         if (own.Epoch == peer.Epoch && own.TopologyHash != peer.TopologyHash)

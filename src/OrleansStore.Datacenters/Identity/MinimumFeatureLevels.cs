@@ -19,10 +19,13 @@ internal readonly record struct MinimumFeatureLevels(ushort Own, ushort Store, s
     /// <summary>Any release can open the data.</summary>
     public static MinimumFeatureLevels Initial => new(FeatureLevels.Initial, FeatureLevels.Initial, string.Empty);
 
+    /// <summary>Raises the floors to the level of the oldest supported release. That needs no agreement, because no older release gets a link.</summary>
+    public MinimumFeatureLevels RaiseToOldest() => Raise(FeatureLevels.Oldest, FeatureLevels.Oldest, ProgramRelease.Oldest);
+
     /// <summary>Raises the floors.</summary>
     /// <param name="own">The new floor of this datacenter. A higher current value is kept.</param>
     /// <param name="store">The new floor of the store. A higher current value is kept.</param>
-    /// <param name="release">This program.</param>
+    /// <param name="release">A release that supports them.</param>
     public MinimumFeatureLevels Raise(ushort own, ushort store, ProgramRelease release) => own > Own
         ? new MinimumFeatureLevels(own, Math.Max(store, Store), release.Name)
         : this with { Store = Math.Max(store, Store) };

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>The report that one datacenter sends to another about both their histories, from feature level 2 on. All of it is durable at the sender.</summary>
+/// <summary>The report that one datacenter sends to another about both their histories. All of it is durable at the sender.</summary>
 /// <remarks>
 /// Little-endian.
 /// <code>

@@ -8,52 +8,13 @@ namespace OrleansStore.Datacenters.Identity;
 public sealed record PeerIdentity
 {
     /// <summary>
-    /// The feature level of this release. The additions of a level are sent only to peers whose hello announces that level or a later one. New log formats are
-    /// written only after the minimum level of all members has been raised (invariant "versioned formats").
+    /// The link level of this release, which is one more than its minor version. The additions of a level are sent only to peers whose hello announces that
+    /// level or a later one. Peers below <see cref="ProgramRelease.Oldest"/> are refused.
     /// </summary>
-    /// <remarks>
-    /// <list type="table">
-    /// <item><term>1</term><description>The first release.</description></item>
-    /// <item><term>2</term><description>Everything on the wire that the first release does not read. Heartbeats of links carry the sender's
-    /// <see cref="Service.Peers.DatacenterCondition"/>, and datacenters
-    /// tell each other their histories (<see cref="PeerHistory"/>).</description></item>
-    /// <item><term>3</term><description>Datacenters exchange the feature levels that their programs support and their data need
-    /// (<see cref="PeerRelease"/>).</description></item>
-    /// <item><term>3</term><description>Silos that share a datacenter send notices to the silo that holds the links
-    /// (<see cref="Silos.SiloNotice"/>).</description></item>
-    /// <item><term>4</term><description>Release 0.3, which knows feature level 3 of the data.</description></item>
-    /// <item><term>5</term><description>Release 0.4.</description></item>
-    /// <item><term>6</term><description>Release 0.5.</description></item>
-    /// <item><term>7</term><description>Release 0.6.</description></item>
-    /// <item><term>8</term><description>Release 0.7.</description></item>
-    /// <item><term>9</term><description>Release 0.8.</description></item>
-    /// <item><term>10</term><description>Release 0.9.</description></item>
-    /// </list>
-    /// </remarks>
     public const uint CurrentFeatureLevel = 10;
 
     /// <summary>The <see cref="BucketCount"/> of a store whose default keyspace grows. It differs from every valid count.</summary>
     internal const int AutomaticBuckets = int.MaxValue;
-
-    /// <summary>The link feature level of release 0.5. Programs below it know at most feature level 4 of the data.</summary>
-    internal const uint GrowthLevel = 6;
-
-    /// <summary>The link feature level of release 0.3. Programs below it know at most feature level 2 of the data.</summary>
-    internal const uint RestoreLevel = 4;
-
-    /// <summary>The first feature level at which datacenters accept connections for the blocks of files.</summary>
-    internal const uint BlocksLevel = 4;
-
-    /// <summary>The first feature level at which datacenters exchange their histories.</summary>
-    internal const uint HistoryLevel = 2;
-
-    /// <summary>
-    /// The first feature level at which datacenters exchange their releases and floors. Datacenters below it support only the first data level.
-    /// </summary>
-    internal const uint ReleaseLevel = 3;
-
-    /// <summary>The first feature level at which the silo that holds the links accepts notices from the other silos.</summary>
-    internal const uint NoticeLevel = 3;
 
     /// <summary>The maximum number of founders, which equals the maximum number of datacenters in a topology.</summary>
     public const int MaxFounders = 64;
@@ -64,7 +25,7 @@ public sealed record PeerIdentity
     /// <summary>The datacenter's name; see <see cref="StoreIdentity"/> for what a name is.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The feature level that the sender's release can read, which is at least 1. A difference alone does not cause a refusal.</summary>
+    /// <summary>The feature level that the sender's release can read, which is at least 1.</summary>
     public uint FeatureLevel { get; init; } = CurrentFeatureLevel;
 
     /// <summary>The incarnation of the data folder, in [1, <see cref="ReplicaId.MaxIncarnation"/>]. It is durable before it is first announced.</summary>

@@ -5,8 +5,8 @@ using OrleansStore.Buckets.StateMachine;
 namespace OrleansStore.Datacenters.Identity;
 
 /// <summary>
-/// The report that one datacenter sends to another about its program and the feature levels of its data, from link feature level 3 on. The floors (minimum
-/// feature levels) are durable at the sender.
+/// The report that one datacenter sends to another about its program and the feature levels of its data. The floors (minimum feature levels) are
+/// durable at the sender.
 /// </summary>
 /// <remarks>
 /// Little-endian.
@@ -29,7 +29,7 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
     internal const int MinBytes = 8;
     internal const int MaxBytes = MinBytes + ProgramRelease.MaxNameBytes;
 
-    // Earlier releases take it for the build metadata of the version.
+    // Release 0.8 takes it for the build metadata of the version.
     private const string EncryptedSuffix = "+encrypted";
 
     /// <summary>Whether the sender encrypts its data at rest.</summary>
@@ -38,18 +38,8 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
     /// <summary>Returns the release information that can be inferred from a link's feature level alone.</summary>
     /// <param name="linkLevel">The level that the datacenter announced in its hello.</param>
     /// <param name="levels">The known floors of the store.</param>
-    internal static PeerRelease Of(uint linkLevel, MinimumFeatureLevels levels) => linkLevel < PeerIdentity.ReleaseLevel
-        ? new PeerRelease(FeatureLevels.Initial, FeatureLevels.Initial, FeatureLevels.Initial, 0, string.Empty)
-        : new PeerRelease(
-            linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination
-                : linkLevel == PeerIdentity.RestoreLevel ? FeatureLevels.Restore
-                : linkLevel < PeerIdentity.GrowthLevel ? FeatureLevels.Trimming
-                : linkLevel == PeerIdentity.GrowthLevel ? FeatureLevels.Growth
-                : linkLevel == PeerIdentity.GrowthLevel + 1 ? FeatureLevels.Hardening
-                : linkLevel == PeerIdentity.GrowthLevel + 2 ? FeatureLevels.Contention
-                : linkLevel == PeerIdentity.GrowthLevel + 3 ? FeatureLevels.GrowingKeyspaces
-                : FeatureLevels.Supported,
-            levels.Store, levels.Store, 0, string.Empty);
+    internal static PeerRelease Of(uint linkLevel, MinimumFeatureLevels levels) =>
+        new(linkLevel > ProgramRelease.Oldest.LinkLevel ? FeatureLevels.Supported : FeatureLevels.Oldest, levels.Store, levels.Store, 0, string.Empty);
 
     internal byte[] Encode()
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus.Registers;
 using OrleansStore.Datacenters.Identity.Formation;
 using OrleansStore.Placement;
@@ -94,7 +95,8 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
     public ImmutableArray<Founder> Founders => Own.HoldsStore ? Own.Founders : [];
 
     /// <inheritdoc/>
-    public ushort FeatureFloor => _state.Record.MinimumLevels.Store;
+    /// <remarks>An empty folder has recorded no level yet.</remarks>
+    public ushort FeatureFloor => Math.Max(_state.Record.MinimumLevels.Store, FeatureLevels.Oldest);
 
     /// <inheritdoc/>
     public PeerRelease? Release => _upgrader.Release;
@@ -190,6 +192,7 @@ public sealed class StoreFormation : IHelloExchange, IMemberDirectory, IRosterEx
         }
 
         var formation = new StoreFormation(storage, record, random, logger, time, program, plaintext);
+        await formation._upgrader.RaiseOlderDataAsync();
         await formation._setup.RunAsync();
         formation._state.CompleteIfFormed();
         return formation;

@@ -127,10 +127,10 @@ internal sealed class LinkSession : IFrameSink
         }
     }
 
-    /// <summary>Sends our view of both histories, unless the peer already has it or does not support the frame.</summary>
+    /// <summary>Sends our view of both histories, unless the peer already has it.</summary>
     public void SendIfChanged(PeerHistory? history)
     {
-        if (!IsStarted || history is null || history == _sentHistory || Peer.FeatureLevel < PeerIdentity.HistoryLevel)
+        if (!IsStarted || history is null || history == _sentHistory)
         {
             return;
         }
@@ -142,10 +142,10 @@ internal sealed class LinkSession : IFrameSink
         }
     }
 
-    /// <summary>Sends our program and data versions, unless the peer already has them or does not support the frame.</summary>
+    /// <summary>Sends our program and data versions, unless the peer already has them.</summary>
     public void SendIfChanged(PeerRelease? release)
     {
-        if (!IsStarted || release is null || release == _sentRelease || Peer.FeatureLevel < PeerIdentity.ReleaseLevel)
+        if (!IsStarted || release is null || release == _sentRelease)
         {
             return;
         }
@@ -157,10 +157,10 @@ internal sealed class LinkSession : IFrameSink
         }
     }
 
-    /// <summary>Sends the local state of the topology register, unless the peer already has it or does not support the frame.</summary>
+    /// <summary>Sends the local state of the topology register, unless the peer already has it.</summary>
     public void SendIfChanged(RegisterState? topology)
     {
-        if (!IsStarted || topology is null || topology == _sentTopology || Peer.FeatureLevel < PeerIdentity.ReleaseLevel)
+        if (!IsStarted || topology is null || topology == _sentTopology)
         {
             return;
         }
@@ -221,7 +221,7 @@ internal sealed class LinkSession : IFrameSink
 
     /// <inheritdoc/>
     public Heartbeat NextHeartbeat() =>
-        _liveness.Next(_environment.Now, _environment.WallTicks, _bulk!.ReceivedBytes) with { Condition = Peer.FeatureLevel >= 2 ? _link.OwnCondition : null };
+        _liveness.Next(_environment.Now, _environment.WallTicks, _bulk!.ReceivedBytes) with { Condition = _link.OwnCondition };
 
     /// <inheritdoc/>
     public void OnFrame(LinkConnection connection, FrameType type, ReadOnlySpan<byte> payload)

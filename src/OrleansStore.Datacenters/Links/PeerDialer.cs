@@ -24,9 +24,9 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
     /// <exception cref="IOException">The link is not up, or the peer did not accept the connection.</exception>
     public async Task<BlockConnection> DialBlocksAsync(CancellationToken cancellationToken)
     {
-        if (link.Session is not { } session || link.FeatureLevel < PeerIdentity.BlocksLevel)
+        if (link.Session is not { } session || !link.CanSend)
         {
-            throw new IOException($"the link to {link.Peer.Name} is not up, or its release has no files");
+            throw new IOException($"the link to {link.Peer.Name} is not up");
         }
 
         try

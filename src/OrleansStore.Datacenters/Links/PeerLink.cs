@@ -80,8 +80,8 @@ internal sealed partial class PeerLink
         set => _condition = value;
     }
 
-    /// <summary>The feature level that the peer's release can read, or 1 while nothing can be sent. Safe for concurrent use.</summary>
-    public uint FeatureLevel => _sendable?.Peer.FeatureLevel ?? 1;
+    /// <summary>Whether the link is up, or the peer is only suspect. Safe for concurrent use.</summary>
+    public bool CanSend => _sendable is not null;
 
     /// <inheritdoc cref="IPeerLinks.PeakRoundTripOf"/>
     public TimeSpan PeakRoundTrip => _sendable?.PeakRoundTrip ?? TimeSpan.Zero;
@@ -111,7 +111,7 @@ internal sealed partial class PeerLink
                     RoundTrip = _roundTrip,
                     Skew = _estimate?.Skew,
                     Condition = _condition,
-                    FeatureLevel = FeatureLevel,
+                    FeatureLevel = _sendable?.Peer.FeatureLevel ?? 1,
                     QueuedBytes = _measured?.QueuedBytes ?? 0,
                     Refused = Traffic.Refused,
                     Bytes = (Traffic.Sent, Traffic.Received),

@@ -11,7 +11,7 @@ namespace OrleansStore.Datacenters.Links;
 /// </summary>
 /// <remarks>
 /// <para>All work is done on the scheduler of the <see cref="LinkEnvironment"/>, one task at a time; the handler is called there. <see cref="TrySend"/>,
-/// <see cref="StateOf"/>, <see cref="ReportCondition"/>, <see cref="ConditionOf"/>, <see cref="FeatureLevelOf"/>, <see cref="Status"/> and
+/// <see cref="StateOf"/>, <see cref="ReportCondition"/>, <see cref="ConditionOf"/>, <see cref="Status"/> and
 /// <see cref="OwnClock"/> are safe from any thread.</para>
 /// <para>The two sides receive their first heartbeat echoes at different times. A payload that arrives before our own echo also proves the link, so the link is
 /// up and a reply can be sent by the time the handler receives the payload.</para>
@@ -160,9 +160,6 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 
     /// <inheritdoc/>
     public DatacenterCondition ConditionOf(DatacenterId peer) => Find(peer)?.Condition ?? DatacenterCondition.None;
-
-    /// <inheritdoc/>
-    public uint FeatureLevelOf(DatacenterId peer) => Find(peer)?.FeatureLevel ?? 1;
 
     /// <inheritdoc/>
     TimeSpan IPeerLinks.PeakRoundTripOf(DatacenterId peer) => Find(peer)?.PeakRoundTrip ?? TimeSpan.Zero;

@@ -13,17 +13,14 @@ namespace OrleansStore.Datacenters.Silos;
 /// <code>
 /// little-endian; s = length 4 (-1 for null) and UTF-8 bytes; t = 8 bytes of ticks, long.MinValue for null
 /// number 8 | own clock s | count 2 | then for each: peer 2 | state 1 | reason s | round trip t | skew t | queued 8 | refused 8 | sent 8 | received 8
-/// from feature level 2 on: feature level of the silo 4 | then for each link: condition 4 | feature level 4
+/// link level of the silo 4 | then for each link: condition 4 | link level 4
 /// </code>
-/// The first release ignores the appended fields.
+/// Release 0.1 omits the last line. Its report is still read, so that a silo beside it can name the upgrade procedure.
 /// </remarks>
 internal sealed record LinkReport(long Number, string? OwnClock, ImmutableArray<LinkStatus> Links)
 {
     // A reason can contain exception messages of any length.
     private const int MaxTextBytes = 4096;
-
-    /// <summary>The feature level that the silo's release can read.</summary>
-    public uint FeatureLevel { get; init; } = 1;
 
     public byte[] Encode()
     {
@@ -79,13 +76,13 @@ internal sealed record LinkReport(long Number, string? OwnClock, ImmutableArray<
                 return new LinkReport(number, clock, [.. links]);
             }
 
-            var level = reader.ReadUInt32();
+            _ = reader.ReadUInt32();
             for (var i = 0; i < links.Length; i++)
             {
                 links[i] = links[i] with { Condition = (DatacenterCondition)reader.ReadUInt32(), FeatureLevel = reader.ReadUInt32() };
             }
 
-            return new LinkReport(number, clock, [.. links]) { FeatureLevel = level };
+            return new LinkReport(number, clock, [.. links]);
         }
         catch (EndOfStreamException exception)
         {

@@ -41,7 +41,7 @@ public sealed partial class SiloSwitch
 
             held.Links.ReportCondition(own);
         }
-        else if (own != DatacenterCondition.None && CurrentReport is { Report.FeatureLevel: >= 2 } present)
+        else if (own != DatacenterCondition.None && CurrentReport is { } present)
         {
             Span<byte> payload = stackalloc byte[sizeof(uint)];
             BinaryPrimitives.WriteUInt32LittleEndian(payload, (uint)own);

@@ -1,5 +1,4 @@
 using System.Buffers;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
@@ -14,7 +13,7 @@ public sealed partial class SiloSwitch
     /// <returns>True if the notice arrived. If false, it may still have arrived, but sending it twice is harmless.</returns>
     internal async Task<bool> TryTellHolderAsync(SiloNotice notice)
     {
-        if (_held is not null || CurrentReport is not { Report.FeatureLevel: >= PeerIdentity.NoticeLevel } present)
+        if (_held is not null || CurrentReport is not { } present)
         {
             return false;
         }

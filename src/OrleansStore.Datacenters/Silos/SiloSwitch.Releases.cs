@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
@@ -39,7 +38,7 @@ public sealed partial class SiloSwitch
     /// <summary>Asks the silo that holds the links to raise the feature level.</summary>
     internal void AskForRise()
     {
-        if (CurrentReport is { Report.FeatureLevel: >= PeerIdentity.ReleaseLevel } present)
+        if (CurrentReport is { } present)
         {
             TrySend(present.From, new SiloFrame(SiloFrameKind.Rise, LinkClass.Control, 0, DatacenterId.None, []));
         }
@@ -51,7 +50,7 @@ public sealed partial class SiloSwitch
     /// <summary>Sends this silo's supported feature level to the silo that holds the links.</summary>
     private void PublishSupport()
     {
-        if (_held is null && CurrentReport is { Report.FeatureLevel: >= PeerIdentity.ReleaseLevel } present)
+        if (_held is null && CurrentReport is { } present)
         {
             Span<byte> payload = stackalloc byte[sizeof(ushort)];
             BinaryPrimitives.WriteUInt16LittleEndian(payload, Supported);

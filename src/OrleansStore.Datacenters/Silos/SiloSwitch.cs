@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Placement;
 using OrleansStore.Service.Peers;
 
@@ -106,11 +105,6 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     /// <inheritdoc/>
     public DatacenterCondition ConditionOf(DatacenterId peer) =>
         _held is { } held ? held.Links.ConditionOf(peer) : ReportOf(peer)?.Condition ?? DatacenterCondition.None;
-
-    /// <inheritdoc/>
-    public uint FeatureLevelOf(DatacenterId peer) =>
-        peer == _local ? PeerIdentity.CurrentFeatureLevel
-        : _held is { } held ? held.Links.FeatureLevelOf(peer) : ReportOf(peer)?.FeatureLevel ?? 1;
 
     /// <inheritdoc/>
     TimeSpan IPeerLinks.PeakRoundTripOf(DatacenterId peer) =>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
@@ -21,8 +20,8 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
 
     /// <summary>Changes the topology, unless the change is already in effect.</summary>
     /// <exception cref="StoreException">
-    /// <see cref="ErrorCode.BadRequest"/> or <see cref="ErrorCode.Unsafe"/>: the change was refused, and nothing changed. <see cref="ErrorCode.NotUpgraded"/>:
-    /// some datacenters run an older release. <see cref="ErrorCode.OutcomeUnknown"/>: too few datacenters answered in time.
+    /// <see cref="ErrorCode.BadRequest"/> or <see cref="ErrorCode.Unsafe"/>: the change was refused, and nothing changed.
+    /// <see cref="ErrorCode.OutcomeUnknown"/>: too few datacenters answered in time.
     /// </exception>
     public async ValueTask<TopologyStatus> ChangeAsync(DatacenterChange change, CancellationToken cancellationToken)
     {
@@ -62,7 +61,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         Topology Grant(Topology topology)
         {
             addresses.Check(topology, change);
-            var next = new TopologyPlan(topology, uplink.FeatureFloor > FeatureLevels.Coordination ? MapOf : null).Apply(change);
+            var next = new TopologyPlan(topology, MapOf).Apply(change);
             if (change.Kind == DatacenterChangeKind.Remove && !ReferenceEquals(next, topology))
             {
                 RequireEmpty(MapOf(topology), change.Name, epochs);

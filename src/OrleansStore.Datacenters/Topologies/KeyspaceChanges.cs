@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
@@ -48,14 +47,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
                 return topology;
             }
 
-            var granted = ReplicaMemory.Require(topology, KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor), silo);
-            if (granted.FindKeyspace(spec.Name) is { Rules.HasFileSettings: true } && uplink.FeatureFloor < FeatureLevels.Restore)
-            {
-                throw new StoreException(
-                    ErrorCode.NotUpgraded,
-                    $"Settings for files need feature level {FeatureLevels.Restore}, but the data are at level {uplink.FeatureFloor}. " +
-                    "Finalize the upgrade first.");
-            }
+            var granted = ReplicaMemory.Require(topology, KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo)), silo);
 
             isNew |= granted.LastKeyspace != topology.LastKeyspace;
             proposed = ReferenceEquals(granted, topology) ? null : granted;

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Keyspaces;
 using OrleansStore.Service.Status;
@@ -14,9 +13,8 @@ internal static class KeyspacePlan
     /// <param name="topology">The topology.</param>
     /// <param name="spec">The requested state of the keyspace.</param>
     /// <param name="replicaOf">Returns the current replica of a datacenter.</param>
-    /// <param name="level">The feature level of the data.</param>
     /// <exception cref="StoreException">The spec is refused. <see cref="Service.Requests.PutKeyspaceRequest"/> lists the codes.</exception>
-    public static Topology Put(Topology topology, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf, ushort level)
+    public static Topology Put(Topology topology, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf)
     {
         var found = FindServing(topology, spec.Name);
         var isThere = found is not null || spec.Name == Keyspace.DefaultName;
@@ -33,8 +31,8 @@ internal static class KeyspacePlan
 
         try
         {
-            var granted = spec.Name == Keyspace.DefaultName ? GrantDefault(topology, spec, level) : Grant(topology, found, spec, replicaOf, level);
-            return GrantSplits(topology, granted, spec, level);
+            var granted = spec.Name == Keyspace.DefaultName ? GrantDefault(topology, spec) : Grant(topology, found, spec, replicaOf);
+            return GrantSplits(topology, granted, spec);
         }
         catch (ArgumentException reason)
         {
@@ -98,20 +96,14 @@ internal static class KeyspacePlan
                 $"{KeyspaceWish.Ring} to spread the leaders over all of them."),
     };
 
-    private static bool HasAutomaticLeaders(Topology topology, Keyspace? found, string? primary, ushort level) => primary switch
-    {
-        null => found?.Rules.HasAutomaticLeaders ?? level >= FeatureLevels.Trimming,
-        _ when primary != KeyspaceWish.Automatic || topology.Datacenters.Any(datacenter => datacenter.Name == primary) => false,
-        _ when level >= FeatureLevels.Trimming => true,
-        _ => throw NotUpgraded($"The primary {primary} needs", level),
-    };
+    private static bool HasAutomaticLeaders(Topology topology, Keyspace? found, string? primary) => primary is null
+        ? found?.Rules.HasAutomaticLeaders ?? true
+        : primary == KeyspaceWish.Automatic && topology.Datacenters.All(datacenter => datacenter.Name != primary);
 
-    private static KeyspaceRules GrantRules(KeyspaceRules present, KeyspaceWish spec, ushort level) =>
-        (spec.ChangeVersions?.Invoke(present.Versions) ?? present.Versions) is var versions && (versions == present.Versions || level >= FeatureLevels.Growth)
-            ? PolicyPlan.Apply(present, spec.Policy) with { Versions = versions }
-            : throw NotUpgraded("Versions of files need", level, FeatureLevels.Growth);
+    private static KeyspaceRules GrantRules(KeyspaceRules present, KeyspaceWish spec) =>
+        PolicyPlan.Apply(present, spec.Policy) with { Versions = spec.ChangeVersions?.Invoke(present.Versions) ?? present.Versions };
 
-    private static Topology GrantDefault(Topology topology, KeyspaceWish spec, ushort level)
+    private static Topology GrantDefault(Topology topology, KeyspaceWish spec)
     {
         if (spec.Primary is not null || PolicyPlan.Apply(topology, KeyspaceLayout.Ring, spec.Policy) != KeyspaceLayout.Ring)
         {
@@ -121,21 +113,15 @@ internal static class KeyspacePlan
         }
 
         var present = topology.RulesOf(keyspace: null);
-        return GrantRules(present, spec, level) is var rules && rules == present ? topology
-            : level >= FeatureLevels.Growth ? topology.WithDefaultRules(rules)
-            : throw NotUpgraded($"A policy of the keyspace {Keyspace.DefaultName} needs", level, FeatureLevels.Growth);
+        return GrantRules(present, spec) is var rules && rules == present ? topology : topology.WithDefaultRules(rules);
     }
 
-    private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf, ushort level)
+    private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf)
     {
         var layout = PolicyPlan.Apply(topology, found?.Layout ?? KeyspaceLayout.Ring, spec.Policy);
-        var rules = GrantRules(found?.Rules ?? KeyspaceRules.None, spec, level);
+        var rules = GrantRules(found?.Rules ?? KeyspaceRules.None, spec);
         rules = spec.Primary is null || spec.KeepsFollowing ? rules : rules with { FollowsCallers = spec.Primary == KeyspaceWish.FollowCallers };
-        rules = rules with { HasAutomaticLeaders = HasAutomaticLeaders(topology, found, spec.Primary, level) };
-        if (rules.ReadsLocally && level < FeatureLevels.Trimming)
-        {
-            throw NotUpgraded("Local reads need", level);
-        }
+        rules = rules with { HasAutomaticLeaders = HasAutomaticLeaders(topology, found, spec.Primary) };
 
         // A primary that was chosen automatically to follow the callers must not block a layout change by an operator.
         var present = found is null || (rules.FollowsCallers && !layout.IsRing && !layout.Synchronous.Contains(found.Primary))
@@ -149,15 +135,15 @@ internal static class KeyspacePlan
                 : topology.ChangeKeyspace(found.Name, primary, layout, rules);
         }
 
-        var inUse = FindFirstInUse(spec, level);
+        var inUse = FindFirstInUse(spec);
         var added = topology.AddKeyspace(spec.Name, new BucketCount(inUse ?? spec.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules);
         return inUse is null ? added : added.AmendWithPlan(added.LastKeyspace, new SplitPlan { Grows = true });
     }
 
     /// <summary>Returns the number of buckets with which a new keyspace starts to grow, or null if it does not grow.</summary>
-    private static int? FindFirstInUse(KeyspaceWish spec, ushort level) => spec switch
+    private static int? FindFirstInUse(KeyspaceWish spec) => spec switch
     {
-        { BucketsInUse: null } => spec.Buckets is null && level >= FeatureLevels.GrowingKeyspaces ? 1 : null,
+        { BucketsInUse: null } => spec.Buckets is null ? 1 : null,
 
         // This is the description of a keyspace that has outgrown its slots.
         { Buckets: > SplitPlan.Slots } when spec.BucketsInUse == spec.Buckets => null,
@@ -165,16 +151,16 @@ internal static class KeyspacePlan
             throw Refuse($"A growing keyspace has {SplitPlan.Slots} buckets, not {spec.Buckets}. Name either its buckets or the buckets in use."),
         { BucketsInUse: { } count } when !int.IsPow2(count) || count > SplitPlan.Slots =>
             throw Refuse($"The number of buckets in use must be a power of two up to {SplitPlan.Slots}, but {count} was requested."),
-        _ => level >= FeatureLevels.GrowingKeyspaces ? spec.BucketsInUse : throw NotUpgraded("Growing keyspaces need", level, FeatureLevels.GrowingKeyspaces),
+        _ => spec.BucketsInUse,
     };
 
     /// <summary>Adds the settings for automatic splits to the topology that has the rest of the spec, so that the whole change takes one epoch.</summary>
-    private static Topology GrantSplits(Topology before, Topology granted, KeyspaceWish spec, ushort level)
+    private static Topology GrantSplits(Topology before, Topology granted, KeyspaceWish spec)
     {
         var keyspace = granted.FindKeyspace(spec.Name);
         var id = keyspace?.Id ?? KeyspaceId.Default;
         var (present, canSplit) = (granted.SplitPlanOf(id), !granted.HasOneOrder(id));
-        var startsOn = granted.LastKeyspace != before.LastKeyspace && canSplit && level >= FeatureLevels.Trimming;
+        var startsOn = granted.LastKeyspace != before.LastKeyspace && canSplit;
         var plan = PolicyPlan.Apply(startsOn ? present with { SplitBytes = SplitPlan.DefaultSplitBytes } : present, spec.Policy);
         if (plan == present)
         {
@@ -186,11 +172,6 @@ internal static class KeyspacePlan
             throw Refuse($"The keyspace {spec.Name} has one bucket, which promises one order for all its keys. It cannot be split.");
         }
 
-        if (level < FeatureLevels.Trimming)
-        {
-            throw NotUpgraded("Settings for splits need", level);
-        }
-
         var next = granted.Epoch != before.Epoch ? granted
             : keyspace is null ? granted.Renew()
             : granted.ChangeKeyspace(spec.Name, keyspace.Primary, layout: null, rules: null);
@@ -198,7 +179,4 @@ internal static class KeyspacePlan
     }
 
     private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);
-
-    private static StoreException NotUpgraded(string subjectAndVerb, ushort level, ushort needed = FeatureLevels.Trimming) => new(
-        ErrorCode.NotUpgraded, $"{subjectAndVerb} feature level {needed}, but the data are at level {level}. Finalize the upgrade first.");
 }

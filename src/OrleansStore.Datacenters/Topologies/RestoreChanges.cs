@@ -23,7 +23,7 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
         {
             try
             {
-                topology = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor);
+                topology = KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo));
             }
             catch (StoreException refusal)
             {
@@ -62,7 +62,7 @@ internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, 
 
         var next = spec.Name == Keyspace.DefaultName || spec.MustExist
             ? topology.Renew()
-            : KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo), uplink.FeatureFloor);
+            : KeyspacePlan.Put(topology, spec, FounderChoice.For(topology, silo));
         var id = next.FindKeyspace(spec.Name)?.Id ?? KeyspaceId.Default;
         return next.SplitPlanOf(id).IsOpen
             ? throw new StoreException(ErrorCode.PreconditionFailed, $"The keyspace {spec.Name} has just begun to split. Restore it afterwards.")

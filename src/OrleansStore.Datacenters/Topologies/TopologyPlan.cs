@@ -5,17 +5,14 @@ namespace OrleansStore.Datacenters.Topologies;
 
 /// <summary>Computes the topology that results from a change of a datacenter. A change that is already in effect returns the same topology. Pure.</summary>
 /// <param name="topology">The topology in force.</param>
-/// <param name="placementOf">
-/// Returns the placement of a topology. Null if the feature level of the store does not allow founder tables yet; see <see cref="GoalHistory"/>.
-/// </param>
-internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMap>? placementOf)
+/// <param name="placementOf">Returns the placement of a topology.</param>
+internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMap> placementOf)
 {
     private string Names => string.Join(", ", topology.Datacenters.Select(static datacenter => datacenter.Name));
 
     /// <summary>Applies a change.</summary>
     /// <exception cref="StoreException">
     /// <see cref="ErrorCode.BadRequest"/>: the change is invalid. <see cref="ErrorCode.Unsafe"/>: buckets would lose copies that they need.
-    /// <see cref="ErrorCode.NotUpgraded"/>: the change needs a higher feature level.
     /// </exception>
     public Topology Apply(DatacenterChange change)
     {
@@ -140,15 +137,7 @@ internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMa
 
     private Topology Replace(TopologyDraft draft)
     {
-        var basis = topology.IsHistoryFullFor(draft) ? GoalHistory.Shorten(topology, placementOf?.Invoke(topology)) : topology;
-        if (basis.IsHistoryFullFor(draft))
-        {
-            throw new StoreException(
-                ErrorCode.NotUpgraded,
-                $"The previous release cannot record more than {Topology.MaxPastGoals} changes of this store's datacenters. " +
-                "Upgrade all datacenters, run `ostore upgrade finalize`, and repeat the change.");
-        }
-
+        var basis = topology.IsHistoryFullFor(draft) ? GoalHistory.Shorten(topology, placementOf(topology)) : topology;
         var errors = basis.ValidateReplacement(draft);
         return errors.IsEmpty ? basis.Replace(draft) : throw Refuse(string.Join(' ', errors));
     }

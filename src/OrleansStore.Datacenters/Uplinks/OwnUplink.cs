@@ -17,14 +17,13 @@ internal sealed class OwnUplink : IDatacenterUplink
     private readonly StoreFormation _formation;
     private readonly PeerLinks _links;
     private readonly TaskScheduler _scheduler;
-    private readonly ProgramRelease _program;
     private ProposalForwarder? _forwarder;
     private ReplacementGuard? _guard;
 
     private OwnUplink(StoreFormation formation, StoreSilo local, IPeerTransport transport, LinkOptions options, DatacenterEnvironment host)
     {
         var environment = host.CreateLinkEnvironment() with { FindObjection = peer => _guard?.FindObjection(peer) };
-        (_formation, _program) = (formation, host.Program);
+        _formation = formation;
         _scheduler = environment.Scheduler;
         Local = local;
         var peers = formation.Topology.Silos.Where(peer => peer.Id != local.Id).Select(NameOf).ToArray();
@@ -111,7 +110,7 @@ internal sealed class OwnUplink : IDatacenterUplink
     /// <summary>Begins to connect.</summary>
     public void Start(IPeerHandler handler, BucketSilo buckets)
     {
-        _guard = _program.LinkLevel >= PeerIdentity.GrowthLevel ? new ReplacementGuard(_formation, buckets) : null;
+        _guard = new ReplacementGuard(_formation, buckets);
         _formation.AcceptorSelector.IsSpare = silo => AcceptorCheck.IsSpare(buckets, silo);
         _links.Start(handler);
     }

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
@@ -13,13 +12,10 @@ internal sealed class ProposalForwarder(StoreFormation formation, BucketSilo sil
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
-    // Releases below this level do not answer the call.
-    private bool CanForward => formation.Topology.HasSilos || formation.FeatureFloor >= FeatureLevels.Trimming;
-
     /// <summary>As <see cref="IDatacenterUplink.ChangeTopologyAsync"/>. Returns null if this silo must propose the change itself.</summary>
     public async Task<Topology?> TryChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken)
     {
-        for (var attempt = 0; CanForward && formation.OtherAcceptors.Where(silo.IsReachable).ToList() is [_, ..] acceptors; attempt++)
+        for (var attempt = 0; formation.OtherAcceptors.Where(silo.IsReachable).ToList() is [_, ..] acceptors; attempt++)
         {
             // A change that is already in effect is sent too, because it is complete only once a majority has stored it.
             var present = formation.Topology;

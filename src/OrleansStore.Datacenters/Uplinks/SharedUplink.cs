@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.DataDirectories;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
@@ -83,7 +84,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     public ImmutableArray<Founder> Founders => _record?.Founders ?? [];
 
-    public ushort FeatureFloor => _record?.MinimumLevels.Store ?? MinimumFeatureLevels.Initial.Store;
+    public ushort FeatureFloor => _record?.MinimumLevels.Store ?? FeatureLevels.Oldest;
 
     public Task<PeerIdentity> Formed => _formed.Task;
 
@@ -183,10 +184,10 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             record,
             _environment.Program,
             _switch.Supported,
-            peer => StateOf(peer) == LinkState.Up ? PeerRelease.Of(_switch.FeatureLevelOf(peer), record.MinimumLevels) : null,
+            peer => _switch.Status().FirstOrDefault(link => link.Peer == peer) is { State: LinkState.Up } up
+                ? PeerRelease.Of(up.FeatureLevel, record.MinimumLevels)
+                : null,
             _time.GetUtcNow());
-
-        LinkState StateOf(DatacenterId peer) => _switch.StateOf(peer);
     }
 
     public void FinalizeUpgrade()
@@ -352,6 +353,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     /// <summary>Loads the state that the holder of the links has written.</summary>
     private async Task<bool> ReadAsync()
     {
+        var hasHolder = _switch.Holder is not null;
+
         // If this silo holds the links, it may finish the bootstrap during the read. An unfinished record must not be compared with that newer identity.
         var identity = _home.Formation.Identity;
         var record = await _home.Formation.ReadAsync();
@@ -369,6 +372,17 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         if (record is not { IsSetUp: true })
         {
             return false;
+        }
+
+        if (record.MinimumLevels.Store < FeatureLevels.Oldest)
+        {
+            // Silos that share a database exchange no hello. A holder of this release raises the level before its first report, which ends older silos.
+            return hasHolder
+                ? throw new StoreException(
+                    ErrorCode.IdentityMismatch,
+                    $"Another silo of {Local.Name} runs an older release at feature level {record.MinimumLevels.Store}, but this silo needs level " +
+                    $"{FeatureLevels.Oldest}. If all silos run release 0.8, run `ostore upgrade finalize`. Otherwise {_environment.Program.UpgradeProcedure}.")
+                : false;
         }
 
         if (await _home.Formation.ReadHistoryAsync() is { IsOutdated: true })

@@ -79,8 +79,4 @@ internal sealed record HealthCheck(string Id, CheckKind Kind) : RegistryItem
     /// <summary>Whether the store calls the target at an interval.</summary>
     [JsonIgnore]
     public bool IsProbed => Kind is CheckKind.Http or CheckKind.Tcp or CheckKind.Grpc;
-
-    /// <summary>Whether release 0.3 would not run the check, or would drop a part of it when it writes a result.</summary>
-    [JsonIgnore]
-    public bool NeedsLevel4 => Kind is CheckKind.Grpc or CheckKind.Alias || FailuresBeforeWarning > 0 || UsesTls || TlsServerName is not null;
 }

@@ -31,7 +31,7 @@ internal sealed class FileLister(byte[] prefix, byte[] delimiter)
     public async ValueTask<FilePage> ReadAsync(
         FileRecords records, string after, int limit, ReadConsistency consistency, ReadMoment moment, CancellationToken cancellationToken)
     {
-        _space = HasVersions && records.SupportsVersions ? NamespaceId.Versions : NamespaceId.Files;
+        _space = HasVersions ? NamespaceId.Versions : NamespaceId.Files;
         var (items, prefixes) = (ImmutableArray.CreateBuilder<StoreFileInfo>(), ImmutableArray.CreateBuilder<string>());
         var (start, last) = (after.Length == 0 ? [] : StartAfter(Encoding.UTF8.GetBytes(Split(after).Path), Split(after).Number), after);
         while (true)

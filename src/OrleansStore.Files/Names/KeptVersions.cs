@@ -55,11 +55,6 @@ internal sealed class KeptVersions(FileScope scope, StoreKey name)
     /// <summary>Returns a version with the key under which it is stored; null if there is none.</summary>
     private async ValueTask<StoreRecord?> FindAsync(VersionId id, CancellationToken cancellationToken)
     {
-        if (!scope.Records.SupportsVersions)
-        {
-            return id == VersionId.Null || id == VersionId.Newest ? await scope.Records.GetAsync(name, cancellationToken) : null;
-        }
-
         var found = await scope.Records.GetAsync(VersionKeys.Of(name.Bytes, id), cancellationToken);
         return found is not null && FileRecordLayout.StampOf(found.Value.Span) is { } stamp
             ? found with { Key = stamp is { IsLatest: true, Number.IsMarker: false } ? name : VersionKeys.Of(name.Bytes, stamp.Number) }

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Files.Contents;
 
 namespace OrleansStore.Files.Names;
@@ -37,7 +36,7 @@ internal sealed record NameChange(Operation Step, StoreFileInfo File)
     {
         var rule = scope.RuleOf(name);
         VersionStamp? marker = rule is null ? null : new() { IsNull = rule.IsSuspended };
-        var marks = alwaysMarks && rule is not null && scope.Records.FeatureFloor >= FeatureLevels.Hardening;
+        var marks = alwaysMarks && rule is not null;
         var step = marks ? Operation.MarkDeleted(name) : Operation.Delete(name);
         return new NameChange(step, new StoreFileInfo { Path = name.GetText(), Size = 0, Modified = scope.Now, Stamp = marker });
     }

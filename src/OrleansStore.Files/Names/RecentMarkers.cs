@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Records;
 
@@ -16,11 +15,8 @@ internal static class RecentMarkers
     /// <summary>Returns true if the marker existed a moment ago. After false, the caller must read it linearizably.</summary>
     public static async ValueTask<bool> TryFindAsync(FileScope scope, StoreKey marker, CancellationToken cancellationToken)
     {
-        // Below level 4, a silo of an older release may run, whose deletions do not wait.
         var client = scope.Router.Environment.Client;
-        if (client.FeatureFloor < FeatureLevels.Trimming
-            || !HasSeveralDatacenters(scope)
-            || !scope.Router.Map.Topology.Silos.Any(silo => client.IsDistant(silo.Id)))
+        if (!HasSeveralDatacenters(scope) || !scope.Router.Map.Topology.Silos.Any(silo => client.IsDistant(silo.Id)))
         {
             return false;
         }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Requests;
@@ -30,12 +29,6 @@ internal sealed class FileRecords(KeyspaceRouter router, RequestContext context)
     public KeyspaceId Keyspace => router.Map.Keyspace;
 
     public KeyspaceRules Rules => router.Rules;
-
-    /// <summary>The feature level that all silos support.</summary>
-    public ushort FeatureFloor => router.Environment.Client.FeatureFloor;
-
-    /// <summary>Whether all silos know <see cref="NamespaceId.Versions"/>.</summary>
-    public bool SupportsVersions => FeatureFloor >= FeatureLevels.Growth || router.Rules.Versions.Count > 0;
 
     /// <summary>Reads a record linearizably; null if there is none.</summary>
     public ValueTask<StoreRecord?> GetAsync(StoreKey key, CancellationToken cancellationToken) =>

@@ -19,7 +19,6 @@ internal static class RecordFailures
         WriteStatus.MemoryFull => new(ErrorCode.MemoryFull, "The memory of the store is used up. Nothing changed. Delete data or add memory.", true),
         WriteStatus.QuotaExceeded => new(
             ErrorCode.QuotaExceeded, "The keyspace has used up its quota. Nothing changed. Delete data, including old versions of files, or raise the quota."),
-        WriteStatus.NotUpgraded => new(ErrorCode.NotUpgraded, "Files need all datacenters on this release, and the upgrade finalized. Nothing changed."),
         WriteStatus.LockLost => new(ErrorCode.LockLost, "The lock that protects the write has been lost. Nothing changed."),
         WriteStatus.LeaseEnded => new(ErrorCode.LeaseEnded, "The lease has ended. Nothing changed."),
         WriteStatus.LeaseLimit => new(ErrorCode.LeaseLimit, $"The lease has {StoreLimits.MaxLeaseRecords} records in one bucket. Nothing changed."),

@@ -26,7 +26,7 @@ internal sealed class DeleteNamesRequest(ImmutableArray<string> paths) : FileReq
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {
         _names = [.. paths.Select(FileLimits.KeyOf)];
-        return scope.Router.RequireFilesAsync(cancellationToken);
+        return default;
     }
 
     protected override async ValueTask<StoreFileInfo?[]> RunAsync(FileScope scope, CancellationToken cancellationToken)

@@ -59,7 +59,6 @@ internal sealed class FileTransactionRequest(
 
     protected override async ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {
-        await scope.Router.RequireFilesAsync(cancellationToken);
         if (!otherwise.IsDefault && (ReadsFirst || otherwise.Any(static step => step is FileStep.Commit or FileStep.Move)))
         {
             throw new StoreException(ErrorCode.BadRequest, "A transaction that commits or moves a file cannot have a second branch.");

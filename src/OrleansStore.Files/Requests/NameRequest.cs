@@ -41,7 +41,6 @@ internal abstract class NameRequest(FileTerms terms) : FileRequest<FileWriteResu
     protected sealed override async ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {
         terms.Validate();
-        await scope.Router.RequireFilesAsync(cancellationToken);
         Name = FileLimits.KeyOf(await ResolveAsync(scope, cancellationToken));
         Bucket = scope.Router.BucketOf(Name);
         await _locks.ValidateAsync(scope, cancellationToken);

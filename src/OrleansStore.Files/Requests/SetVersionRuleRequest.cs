@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Service.Routing.Access;
@@ -69,7 +68,7 @@ internal sealed class SetVersionRuleRequest(string directory, VersionRule? rule)
             }
         }
 
-        if (_endsLock && scope.Records.FeatureFloor >= FeatureLevels.Hardening)
+        if (_endsLock)
         {
             await new LockRemoval(scope, directory).RunAsync(cancellationToken);
             return null;

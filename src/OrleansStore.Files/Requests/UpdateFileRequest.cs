@@ -73,15 +73,9 @@ internal sealed class UpdateFileRequest(string path, Func<StoreFileInfo, FileDes
         }
     }
 
-    private static string? AccessBlockOf(StoreFileInfo file) => file.Attributes.Headers.GetValueOrDefault(BucketMarker.PublicAccessBlock);
-
     private StoreFileInfo Change(StoreFileInfo former, FileScope scope)
     {
         var file = describe(former).ApplyTo(former) with { Modified = KeepsTime ? former.Modified : scope.Now };
-        if (!scope.Records.SupportsVersions && AccessBlockOf(file) is { } block && block != AccessBlockOf(former))
-        {
-            throw new StoreException(ErrorCode.NotUpgraded, "Release 0.4 would ignore a public access block. Finalize the upgrade first. Nothing changed.");
-        }
 
         var (before, after) = (former.Version, file.Version with { IsLatest = false });
         if (before.IsWeakenedBy(after, scope.Router.Wall, Overrides) || (before.HasLegalHold && !after.HasLegalHold && !Overrides))

@@ -15,7 +15,7 @@ namespace OrleansStore.Grains.Buckets;
 /// To load a replica, the store calls <see cref="EnterAsync"/>, which activates the grain on some silo. If that is this silo, the replica is loaded under the
 /// activation. Otherwise its requests are refused as not proposed.
 /// </remarks>
-internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory grains, StoreSilos silos, ILogger<BucketGrains> logger)
+internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory grains, ILogger<BucketGrains> logger)
     : IActivationGate, IBucketActors
 {
     // A sibling that has restarted is linked before the cluster knows its new generation. After a failed call, requests use the link for this long.
@@ -32,8 +32,6 @@ internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory gr
     public int Count => _active.Count;
 
     public bool IsShared => locator.IsShared;
-
-    public bool CanExecute => silos.HaveReplicaGrains;
 
     IBucketActors IActivationGate.Actors => this;
 
@@ -107,10 +105,8 @@ internal sealed partial class BucketGrains(SiloLocator locator, IGrainFactory gr
         }
     }
 
-    public IBucketAdministration AdministrationOf(StoreSilo? sibling, BucketId bucket) => IsHere(bucket) || CanExecute
-        ? new GrainAdministration(locator.GrainOf<IBucketReplicaGrain>(grains, bucket, sibling?.Name), bucket)
-        : throw new StoreException(
-            ErrorCode.NotUpgraded, "A silo of this datacenter runs an older release, or has only just joined. Try again when all its silos are upgraded.");
+    public IBucketAdministration AdministrationOf(StoreSilo? sibling, BucketId bucket) =>
+        new GrainAdministration(locator.GrainOf<IBucketReplicaGrain>(grains, bucket, sibling?.Name), bucket);
 
     public void Dismiss(BucketId bucket) => _active.GetValueOrDefault(bucket)?.LeaveUnlessOwner();
 

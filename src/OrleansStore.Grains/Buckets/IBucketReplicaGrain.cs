@@ -3,7 +3,6 @@ namespace OrleansStore.Grains.Buckets;
 /// <summary>The operations on the replica that a <see cref="BucketGrain"/> owns. Only the silos of its cluster call them.</summary>
 /// <remarks>
 /// Requests and replies are envelopes of bytes in the store's own versioned formats, so a new kind of request needs no method and no Orleans serializer.
-/// Silos of older releases lack this interface (<see cref="StoreSilos.HaveReplicaGrains"/>).
 /// </remarks>
 [Alias("orleansstore.bucket-replica")]
 internal interface IBucketReplicaGrain : IGrainWithIntegerKey

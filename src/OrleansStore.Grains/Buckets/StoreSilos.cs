@@ -5,20 +5,15 @@ using OrleansStore.Datacenters.Silos;
 namespace OrleansStore.Grains.Buckets;
 
 /// <summary>Lists the live silos of the cluster that run the store. Safe for concurrent use.</summary>
-internal sealed class StoreSilos(
-    IClusterMembershipService membership, IClusterManifestProvider manifests, GrainTypeResolver grainTypes, GrainInterfaceTypeResolver interfaceTypes)
+internal sealed class StoreSilos(IClusterMembershipService membership, IClusterManifestProvider manifests, GrainTypeResolver grainTypes)
 {
     private readonly GrainType _bucketGrain = grainTypes.GetGrainType(typeof(BucketGrain));
-    private readonly GrainInterfaceType _replicaInterface = interfaceTypes.GetGrainInterfaceType(typeof(IBucketReplicaGrain));
 
     // Replaced as a whole when the cluster changes.
     private volatile Snapshot? _snapshot;
 
     /// <summary>The silos. A silo whose manifest has not arrived yet is included, because an upgrade must not overlook one that runs the store.</summary>
     public ImmutableArray<SiloName> Current => Latest.Silos;
-
-    /// <summary>Whether all the silos are known to have <see cref="IBucketReplicaGrain"/>.</summary>
-    public bool HaveReplicaGrains => Latest.HaveReplicaGrains;
 
     private Snapshot Latest
     {
@@ -31,8 +26,7 @@ internal sealed class StoreSilos(
                     .Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown or SiloStatus.Stopping)
                     .Where(member => !manifest.Silos.TryGetValue(member.SiloAddress, out var hosted) || hosted.Grains.ContainsKey(_bucketGrain))
                     .Select(member => member.SiloAddress).ToArray();
-                var haveReplicaGrains = silos.All(silo => manifest.Silos.GetValueOrDefault(silo)?.Interfaces.ContainsKey(_replicaInterface) == true);
-                _snapshot = known = new Snapshot(members.Version, manifest.Version, [.. silos.Select(NameOf)], haveReplicaGrains);
+                _snapshot = known = new Snapshot(members.Version, manifest.Version, [.. silos.Select(NameOf)]);
             }
 
             return known;
@@ -42,5 +36,5 @@ internal sealed class StoreSilos(
     /// <summary>Returns the name of a silo, which is its address. A restarted silo has a different address.</summary>
     public static SiloName NameOf(SiloAddress address) => new(address.ToParsableString());
 
-    private sealed record Snapshot(MembershipVersion Members, MajorMinorVersion Manifest, ImmutableArray<SiloName> Silos, bool HaveReplicaGrains);
+    private sealed record Snapshot(MembershipVersion Members, MajorMinorVersion Manifest, ImmutableArray<SiloName> Silos);
 }

@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Logging;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Grains.Links;
@@ -25,16 +23,10 @@ internal sealed partial class SiloFinder(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LeadLifetime = TimeSpan.FromSeconds(15);
 
-    // An older release logs each unknown call as an error.
-    private static readonly TimeSpan OlderReleasePause = TimeSpan.FromMinutes(1);
-
     private readonly IDatacenterUplink _uplink = datacenter.Uplink;
-    private readonly MonotonicTime _startedAt = datacenter.Buckets.Now;
 
     // Only the worker that searches uses these.
     private readonly Dictionary<Lead, (RemoteGateway Client, MonotonicTime Until)> _leads = [];
-    private readonly Dictionary<RemoteGateway, MonotonicTime> _pausedUntil = [];
-    private readonly Dictionary<SiloId, (bool IsOlder, MonotonicTime At)> _lastLinked = [];
     private uint _round;
 
     private volatile bool _isReachedFromOutside;
@@ -77,10 +69,6 @@ internal sealed partial class SiloFinder(
     private IEnumerable<StoreSilo> ListPeers() => _uplink.Topology.Silos.Where(silo => silo.Id != _uplink.Local.Id);
 
     private bool IsLinked(StoreSilo silo) => _uplink.Links.StateOf(silo.Id) == LinkState.Up;
-
-    // This spares older silos the unknown call during the restarts of a rolling upgrade.
-    private bool MayBeOlder(StoreSilo silo) => _uplink.FeatureFloor <= FeatureLevels.Trimming
-        && _lastLinked.GetValueOrDefault(silo.Id, (!HasMoved, _startedAt)) is (true, var since) && Now - since < OlderReleasePause;
 
     private bool MayBeOurs(UInt128 store) => store == Store || store == 0 || Store == 0;
 
@@ -126,9 +114,7 @@ internal sealed partial class SiloFinder(
         var peers = _uplink is { IsRemoved: false, Topology.HasSilos: true } ? ListPeers().ToList() : [];
         var missing = peers.FindAll(silo => !IsLinked(silo));
         var linked = peers.Except(missing).ToList();
-        linked.ForEach(silo => _lastLinked[silo.Id] = (_uplink.Links.FeatureLevelOf(silo.Id) < PeerIdentity.GrowthLevel, Now));
-        linked.RemoveAll(MayBeOlder);
-        var asked = missing.FindAll(silo => !MayBeOlder(silo));
+        var asked = missing.ToList();
         if (linked.Count > 0 && (missing.Count > 0 || HasMoved))
         {
             asked.Add(linked[(int)(_round++ % linked.Count)]);
@@ -156,23 +142,18 @@ internal sealed partial class SiloFinder(
     /// <summary>Calls all leads, and some silos at their present addresses.</summary>
     private async Task<List<(Lead? Lead, SiloIntroduction Response)>> AskAsync(List<StoreSilo> silos, CancellationToken stopping)
     {
-        _pausedUntil.Where(each => each.Value <= Now).ToList().ForEach(each => _pausedUntil.Remove(each.Key));
         List<(Lead? Lead, RemoteGateway? Client, string? Expected)> targets = [];
         silos.ForEach(silo => targets.Add((null, gateways.Find(silo.Name, LinkClass.Control), silo.Name)));
         _leads.ToList().ForEach(lead => targets.Add((lead.Key, lead.Value.Client, null)));
-        targets.RemoveAll(each => each.Client is null || _pausedUntil.ContainsKey(each.Client));
+        targets.RemoveAll(each => each.Client is null);
 
         var results = await Task.WhenAll(targets.Select(each => introductions.ExchangeAsync(each.Client!, each.Expected))).WaitAsync(stopping);
         List<(Lead?, SiloIntroduction)> responses = [];
-        foreach (var ((lead, client, _), (response, isOlderRelease)) in targets.Zip(results))
+        foreach (var ((lead, _, _), (response, _)) in targets.Zip(results))
         {
             if (response is not null)
             {
                 responses.Add((lead, response));
-            }
-            else if (isOlderRelease)
-            {
-                _pausedUntil[client!] = Now + OlderReleasePause;
             }
         }
 

@@ -77,7 +77,7 @@ internal sealed class SiloStart
         }
     }
 
-    /// <summary>A moved silo just starts, and is found. It registers only with a seed that cannot search, or that has a reason to refuse it.</summary>
+    /// <summary>A moved silo just starts, and is found. It registers only with a seed that has a reason to refuse it.</summary>
     /// <param name="answers">The answers from the seeds, followed by those from the former address.</param>
     private bool NeedsSeedAfterMove((SiloIntroduction? Response, bool IsOlderRelease)[] answers)
     {
@@ -90,7 +90,7 @@ internal sealed class SiloStart
         }
 
         return answers.Take(Seeds.Count).Any(each =>
-            each.IsOlderRelease || (each.Response is { } seed && seed.Store != 0 && (seed.Store != store || seed.Peers.GetValueOrDefault(name) is not null)));
+            each.Response is { } seed && seed.Store != 0 && (seed.Store != store || seed.Peers.GetValueOrDefault(name) is not null));
     }
 
     /// <summary>The settings of a founding silo name no sibling. After the loss of its folder, only their calls show that it has any.</summary>

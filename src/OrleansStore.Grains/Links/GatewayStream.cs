@@ -53,7 +53,6 @@ internal sealed class GatewayStream : IPeerConnection
     private long _nextReceived;
     private long _earlyBytes;
     private int _isBroken;
-    private volatile bool _peerAcceptsOneWayCalls;
     private volatile bool _isEnded;
 
     /// <summary>Creates a stream that sends nothing until <see cref="OpenAsync"/> is called.</summary>
@@ -127,7 +126,6 @@ internal sealed class GatewayStream : IPeerConnection
             }
 
             _earlyBytes += batch.Bytes.Length;
-            _peerAcceptsOneWayCalls = batch.AcceptsOneWayCalls;
             return await DeliverAsync();
         }
         catch (OperationCanceledException)
@@ -182,10 +180,7 @@ internal sealed class GatewayStream : IPeerConnection
                 var read = await _output.Reader.ReadAsync(_broken.Token);
                 var isAll = read.Buffer.Length <= MaxBatchBytes;
                 var taken = isAll ? read.Buffer : read.Buffer.Slice(0, MaxBatchBytes);
-                var batch = new StreamBatch(Id, _local, sequence, taken.ToArray(), IsLast: read.IsCompleted && isAll)
-                {
-                    AcceptsOneWayCalls = _streams.AcceptsOneWayCalls(),
-                };
+                var batch = new StreamBatch(Id, _local, sequence, taken.ToArray(), IsLast: read.IsCompleted && isAll) { AcceptsOneWayCalls = true };
                 _output.Reader.AdvanceTo(taken.End);
                 var sending = SendAsync(batch);
                 if (batch.IsLast)
@@ -211,7 +206,7 @@ internal sealed class GatewayStream : IPeerConnection
     {
         try
         {
-            if (_peerAcceptsOneWayCalls && !batch.IsLast && _acknowledgements?.IsDue(batch.Bytes.Length) == false && _gateway.TryPost(batch))
+            if (!batch.IsLast && _acknowledgements?.IsDue(batch.Bytes.Length) == false && _gateway.TryPost(batch))
             {
                 return;
             }

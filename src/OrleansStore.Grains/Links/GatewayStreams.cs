@@ -13,9 +13,6 @@ internal sealed class GatewayStreams
     /// <summary>The clock that paces acknowledgements.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Returns whether every silo that may receive a batch for these streams has <see cref="IPeerGatewayGrain.PostAsync"/>.</summary>
-    public Func<bool> AcceptsOneWayCalls { get; set; } = static () => false;
-
     /// <summary>Starts accepting streams for this transport.</summary>
     public void Attach(GatewayTransport transport) => _transport = transport;
 

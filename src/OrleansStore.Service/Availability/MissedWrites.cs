@@ -106,9 +106,7 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
             // Learners and stopped replicas do not count for a majority: an entry that only they have is not committed, and a stopped replica never drops it.
             var position = answer.Report?[bucket];
             reachable += position is { Votes: false } ? 0 : 1;
-
-            // An older release cannot report positions. Do not wait for it: its entries are replicated when the bucket is used.
-            heard += position is { Votes: true } || answer.IsOlderRelease ? 1 : 0;
+            heard += position is { Votes: true } ? 1 : 0;
             if (position is { Votes: true } held && held.Last > target)
             {
                 target = held.Last;

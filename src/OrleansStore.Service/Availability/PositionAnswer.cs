@@ -2,5 +2,4 @@ namespace OrleansStore.Service.Availability;
 
 /// <summary>The result of a position query to one datacenter.</summary>
 /// <param name="Report">The response; null if there is none.</param>
-/// <param name="IsOlderRelease">Whether its release is too old to report positions.</param>
-internal readonly record struct PositionAnswer(PositionReport? Report, bool IsOlderRelease = false);
+internal readonly record struct PositionAnswer(PositionReport? Report);

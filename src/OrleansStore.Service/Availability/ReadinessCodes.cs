@@ -27,9 +27,6 @@ public static class ReadinessCodes
     /// <summary>The datacenter is catching up with missed writes. Blocks after a start and after the datacenter was cut off; otherwise warns.</summary>
     public const string CatchingUp = "catching-up";
 
-    /// <summary>Warns. Another datacenter runs a release that does not report log positions, so it is unknown whether this one has caught up with it.</summary>
-    public const string OlderRelease = "older-release";
-
     /// <summary>Blocks. This datacenter reaches a majority of the replicas of fewer than half of the buckets.</summary>
     public const string NoMajority = "no-majority";
 

@@ -98,10 +98,6 @@ public static class ReadinessDecider
         }
 
         Warn(facts.CatchUp is { IsDone: true, Missing: > 0 }, ReadinessCodes.CatchingUp, DescribeCatchUp(facts));
-        Warn(
-            facts.OlderReleases.Length > 0,
-            ReadinessCodes.OlderRelease,
-            $"{string.Join(", ", facts.OlderReleases.Take(MaxNamed))} runs an older release, which does not report the state of its replicas.");
         foreach (var peer in IsCutOff(facts.Buckets) || facts.WaitsFor is not null ? [] : facts.Unreachable.Take(MaxNamed))
         {
             Warn(

@@ -32,9 +32,6 @@ public sealed record ReadinessFacts
     /// <summary>Whether the datacenter has caught up with the writes that it missed.</summary>
     public CatchUpState CatchUp { get; init; } = new(IsDone: true, 0);
 
-    /// <summary>The names of the datacenters whose release does not report log positions.</summary>
-    public ImmutableArray<string> OlderReleases { get; init; } = [];
-
     /// <summary>The number of local replicas that have failed permanently.</summary>
     public int FailedReplicas { get; init; }
 

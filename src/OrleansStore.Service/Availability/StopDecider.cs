@@ -139,7 +139,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
 
         if (given.Report is not { } report)
         {
-            return (StopObstacle.Unknown, given.IsOlderRelease ? 1UL : 0);
+            return (StopObstacle.Unknown, 0);
         }
 
         // A datacenter reports nothing for a keyspace that it does not know yet, and a missing position would count as a voter.
@@ -168,7 +168,6 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
             StopObstacle.OtherTopology => $"{title} has not yet received the topology that {buckets} buckets use.",
             StopObstacle.TooFewReplicas => $"{buckets} buckets have only {entries} replicas, so a majority needs all of them.",
             _ when name is null => $"The voters of {buckets} buckets are changing, and are not confirmed yet.",
-            _ when entries > 0 => $"{title} runs an older release, which does not report the state of its replicas.",
             _ => $"{title} does not report the state of its replicas: it is starting, or is about to stop.",
         };
         return new StopObstacle(code, name, buckets, text);

@@ -8,9 +8,6 @@ internal interface IBucketActors
     /// <summary>The longest timeout of a request that is sent to an actor. An actor cannot deactivate while it executes a request.</summary>
     static readonly TimeSpan MaxRequestTimeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>Whether the actors in all processes can execute requests. False while a process runs an older release.</summary>
-    bool CanExecute { get; }
-
     /// <summary>The number of actors that are active in this process.</summary>
     int Count { get; }
 

@@ -62,7 +62,7 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
     /// <param name="context">The caller, which must have some right in the keyspace.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="StoreException">
-    /// The caller may not enter; <see cref="ErrorCode.KeyspaceDiffers"/> if the keyspace does not suit a front; <see cref="ErrorCode.NotUpgraded"/>;
+    /// The caller may not enter; <see cref="ErrorCode.KeyspaceDiffers"/> if the keyspace does not suit a front;
     /// <see cref="ErrorCode.KeyspaceDeleting"/>; or <see cref="ErrorCode.Unavailable"/>. The outcome of the caller's own request is never in doubt.
     /// </exception>
     public async ValueTask<IStoreService> OpenAsync(string operation, RequestContext context, CancellationToken cancellationToken)
@@ -141,8 +141,6 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
 
     private async Task<StoreRouter> PrepareAsync()
     {
-        await LevelGate.RequireAsync(((StoreRouter)store).DefaultKeyspace.Status, time, $"Serving the keyspace {name}", CancellationToken.None);
-
         // If another datacenter creates the keyspace at the same time, this one can open it and write to it only a moment later.
         for (var started = time.GetTimestamp(); time.GetElapsedTime(started) < PrepareTimeout; await Task.Delay(RetryInterval, time))
         {

@@ -17,6 +17,6 @@ internal sealed record SiloScan(ScanRequest Page, ImmutableArray<(BucketId Bucke
 /// <param name="Unread">The other buckets, which must be read through their leaders.</param>
 internal sealed record SiloPage(ScanPage Page, ImmutableArray<BucketId> Unread)
 {
-    /// <summary>The applied index of each bucket that was read, in the order of the request. Empty if a silo of release 0.4 answered.</summary>
+    /// <summary>The applied index of each bucket that was read, in the order of the request.</summary>
     public ImmutableArray<LogIndex> Indexes { get; init; } = [];
 }

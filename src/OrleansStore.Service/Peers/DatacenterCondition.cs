@@ -2,7 +2,6 @@ namespace OrleansStore.Service.Peers;
 
 /// <summary>
 /// The verdict of a silo on its own health. Its replicas do not lead while a healthier one can. The values are part of the wire format: append only.
-/// Releases before 0.6 take any flag for a shortage, so those from 8 on are sent only from feature level 6.
 /// </summary>
 [Flags]
 public enum DatacenterCondition : uint

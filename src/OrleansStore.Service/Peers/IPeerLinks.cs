@@ -41,11 +41,6 @@ public interface IPeerLinks
     /// <summary>The condition that a datacenter last reported, even if it is unreachable now.</summary>
     DatacenterCondition ConditionOf(DatacenterId peer) => DatacenterCondition.None;
 
-    /// <summary>
-    /// The highest feature level that a datacenter can read; newer formats must not be sent to it. It is 1 while its link is closed.
-    /// </summary>
-    uint FeatureLevelOf(DatacenterId peer) => 1;
-
     /// <summary>The longest recent round trip to a datacenter, including the delays of busy machines. Zero if it is unknown.</summary>
     TimeSpan PeakRoundTripOf(DatacenterId peer) => TimeSpan.Zero;
 

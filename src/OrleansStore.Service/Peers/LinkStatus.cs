@@ -15,7 +15,7 @@ public sealed record LinkStatus(DatacenterId Peer, LinkState State, string? Reas
     /// <summary>As <see cref="IPeerLinks.ConditionOf"/>.</summary>
     public DatacenterCondition Condition { get; init; }
 
-    /// <summary>As <see cref="IPeerLinks.FeatureLevelOf"/>.</summary>
+    /// <summary>The link level of the peer's release. It is 1 while the link is closed.</summary>
     public uint FeatureLevel { get; init; } = 1;
 
     /// <summary>Bytes that wait to be sent.</summary>

@@ -41,14 +41,9 @@ internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, Watch
         }
 
         await router.Environment.RequireBucketsAsync(StoreTimeout, cancellationToken);
-        if (request.Range.Namespace.BelongsToFiles)
-        {
-            await router.RequireFilesAsync(cancellationToken);
-        }
-
         if (RevisionWatch.Handles(request))
         {
-            await RevisionWatch.ValidateAsync(router, request, cancellationToken);
+            RevisionWatch.Validate(router, request);
         }
 
         await gate.AuthorizeAsync(this, context, cancellationToken);

@@ -15,9 +15,15 @@ internal static class RevisionWatch
     /// <summary>Whether a request is for such a watch. A token takes precedence, because clients resume with the request that they began with.</summary>
     public static bool Handles(WatchRequest request) => request.From is null && (request.FromRevision != Revision.None || request.Progress is not null);
 
-    public static ValueTask ValidateAsync(KeyspaceRouter router, WatchRequest request, CancellationToken cancellationToken) => request.Initial
-        ? throw new StoreException(ErrorCode.BadRequest, "A watch either starts at a revision or lists the current records first. Choose one of the two.")
-        : router.Watches.RequireRevisionsAsync(request.Range, cancellationToken);
+    public static void Validate(KeyspaceRouter router, WatchRequest request)
+    {
+        if (request.Initial)
+        {
+            throw new StoreException(ErrorCode.BadRequest, "A watch either starts at a revision or lists the current records first. Choose one of the two.");
+        }
+
+        router.Watches.RequireRevisions(request.Range);
+    }
 
     /// <summary>Runs a watch that was validated and authorized.</summary>
     public static async IAsyncEnumerable<WatchEvent> RunAsync(

@@ -43,7 +43,7 @@ internal sealed class SiloParts
         Memory = new MemoryMonitor(environment.ReadMemory, logger);
         Metrics = new SiloMetrics(initial.Silos.Single(each => each.Id == local).Name, () => Storage.Current?.Statistics, () => Memory.Reading);
         Topology = new SiloTopology(local, environment.Members, environment.Placement);
-        Peers = new PeerFeatures(local, links);
+        Peers = new PeerReachability(local, links);
         TableBudget = new TableBudget(options.Tables, Memory, Storage);
         var replicaBudget = new ReplicaBudget(() => TableBudget.Plan, logger);
         Cluster = new ClusterMonitor(Topology, links, Storage, Memory, TableBudget, () => replicaBudget.IsExceeded || environment.IsMemoryShort(), logger)
@@ -88,7 +88,7 @@ internal sealed class SiloParts
 
         // With shared storage, any silo of the datacenter may have appended to a log, so none knows its end.
         var logEnds = new LogEndExchange(Hosts, new SharedQueries(SiloCalls, Cluster.Distances, Clock.Time), Topology, Storage, PositionResponder, Clock.Time);
-        Scans = gate.IsShared ? null : new SiloScanner(Hosts, SiloCalls, logEnds, Topology, TableThreads, Peers, Cluster);
+        Scans = gate.IsShared ? null : new SiloScanner(Hosts, SiloCalls, logEnds, Topology, TableThreads, Cluster);
 
         // Upkeep and health.
         Waker = new BucketWaker(Hosts, Loaded, DueTimes, Topology, Cluster, gate, Work, Clock);
@@ -109,7 +109,7 @@ internal sealed class SiloParts
         Load = new LoadMeter(Hosts, Settled, Topology, Peers, Storage, Clock, Splits, SnapshotReceiver, options.CapacityBytes);
         Quorums = new QuorumMonitor(Hosts, Topology, Cluster, Clock, logger);
         LockedKeys = new LockedKeyMonitor(Loaded, Quorums, Topology, Clock);
-        Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, Peers, links, Storage, Work, invalid, Actors);
+        Readiness = new ReadinessReporter(Quorums, LockedKeys, CatchUp, failures, Cluster, Topology, links, Storage, Work, invalid, Actors);
         StopAdvisor = new StopAdvisor(PeerPositions, localPositions, PositionResponder, Topology, Cluster, Storage, Clock);
         Watches = new WatchHub(new WatchedBuckets(
             Caller, PeerPositions, localPositions, Waker, Topology, Cluster, Peers, Storage, gate, Work, Clock, TableBudget, options.MaxWatches));
@@ -137,7 +137,7 @@ internal sealed class SiloParts
 
     public SiloTopology Topology { get; }
 
-    public PeerFeatures Peers { get; }
+    public PeerReachability Peers { get; }
 
     public ClusterMonitor Cluster { get; }
 

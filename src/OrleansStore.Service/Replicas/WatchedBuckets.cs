@@ -1,6 +1,5 @@
 using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas.Calls;
@@ -17,7 +16,7 @@ namespace OrleansStore.Service.Replicas;
 /// <summary>Gives watches the history of the local replicas, or of a remote replica if this datacenter has none. Safe for concurrent use.</summary>
 internal sealed class WatchedBuckets(
     ReplicaCaller caller, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, ClusterMonitor cluster,
-    PeerFeatures peers, SiloStorage storage, IActivationGate gate, WorkGroup work, SiloClock clock, TableBudget budget, int maxWatches) : IWatchedBuckets
+    PeerReachability peers, SiloStorage storage, IActivationGate gate, WorkGroup work, SiloClock clock, TableBudget budget, int maxWatches) : IWatchedBuckets
 {
     private static readonly ClaimsPrincipal Anonymous = new();
 
@@ -33,8 +32,6 @@ internal sealed class WatchedBuckets(
 
     public long MaxEventBytes => budget.MaxRevisionBytes;
 
-    public bool UsesTimedTokens => topology.Members.FeatureFloor > FeatureLevels.Coordination;
-
     private LargeRevisions Large => field ??= new(this, () => MaxEventBytes);
 
     public bool IsDeleted(BucketId bucket) => topology.IsDeleted(bucket);
@@ -47,9 +44,7 @@ internal sealed class WatchedBuckets(
 
     public async ValueTask<HistoryAnswer> ReadAsync(BucketId bucket, HistoryRequest request, CancellationToken cancellationToken)
     {
-        // The level of the data proves that every silo knows pieces. The level of a link is only that of the silo that holds it.
-        var allowsPieces = request.Offset is null && topology.Members.FeatureFloor >= FeatureLevels.Trimming;
-        var result = await CallSourceAsync(bucket, allowsPieces ? request with { Offset = 0 } : request, cancellationToken);
+        var result = await CallSourceAsync(bucket, request.Offset is null ? request with { Offset = 0 } : request, cancellationToken);
         var answer = result.Reply.History ?? HistoryAnswer.Unavailable;
         if (answer.Through == Revision.None && topology.Placement.IsChild(bucket))
         {
@@ -102,7 +97,7 @@ internal sealed class WatchedBuckets(
         var sibling = placement.SiloOf(bucket, topology.Home);
         foreach (var holder in holders.Contains(sibling) ? [sibling, .. holders] : holders)
         {
-            if (Suits(holder) && peers.IsReachable(holder) && peers.SupportsHistory(holder))
+            if (Suits(holder) && peers.IsReachable(holder))
             {
                 return holder;
             }

@@ -15,7 +15,7 @@ internal sealed class BucketTimeRequest(StoreKey key) : StoreRequest<WallTime>
     public override void RequireEntry(AccessCheck access) => access.Client();
 
     public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        key.IsDefault ? throw new ArgumentException("The time of a bucket needs a key.") : router.RequireFilesAsync(cancellationToken);
+        key.IsDefault ? throw new ArgumentException("The time of a bucket needs a key.") : default;
 
     public override void RequireAccess(AccessCheck access) => access.FileRecords();
 

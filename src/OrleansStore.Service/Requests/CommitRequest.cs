@@ -1,10 +1,7 @@
-using OrleansStore.Buckets.Parts;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
-using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Requests;
 
@@ -30,9 +27,6 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     public override bool OutlivesCaller => _plan.Split is not null;
 
     protected override (WorkKind Kind, int Cost) Work => WorkKind.Of(transaction, spansBuckets: _plan.Split is not null);
-
-    private bool HasLevel3Form =>
-        transaction.UsesRanges && _plan is { Split: null, SpansSlots: false } && OrderedTranslation.CanTranslate(_plan.Transaction, _plan.Map, _plan.Bucket);
 
     /// <remarks>Validation opens the keyspaces that the steps name. The refusal must be the same whether or not they exist.</remarks>
     public override void RequireEntry(AccessCheck access)
@@ -68,33 +62,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await base.ValidateAsync(router, context, cancellationToken);
-        if (transaction.UsesFiles)
-        {
-            await router.RequireFilesAsync(cancellationToken);
-        }
-
-        if (transaction.GrantsLevel3Lease)
-        {
-            await router.RequireLevel3Async("A lease of more than one day, of etcd or of Consul", cancellationToken);
-        }
-
         _plan = await WritePlanner.PlanAsync(router, transaction, cancellationToken) with { NeedsOneBucket = NeedsOneBucket };
-        if (HasLevel3Form)
-        {
-            await router.RequireLevel3Async("A transaction with ranges", cancellationToken);
-        }
-        else if (transaction.UsesRanges || _plan.Split?.Shares[0].Transaction.UsesRanges == true)
-        {
-            await router.Environment.RequireLevel4Async("Combining a range with increments, locks, leases, files or other buckets", cancellationToken);
-        }
-        else if (transaction.HasOtherwise && _plan.Split is not null)
-        {
-            await router.Environment.RequireLevel4Async("An else branch over several buckets", cancellationToken);
-        }
-        else if (_plan.Split?.Shares.Length > TransactionPart.MaxBucketsBeforeLevel4)
-        {
-            await router.Environment.RequireLevel4Async($"A transaction over more than {TransactionPart.MaxBucketsBeforeLevel4} buckets", cancellationToken);
-        }
     }
 
     public override void RequireAccess(AccessCheck access)
@@ -126,7 +94,6 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
 
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         OnlyRecalls ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
-        : HasLevel3Form ? WriteRangesAsync(context, cancellationToken)
         : _plan.Router.Writer.WriteAsync(_plan, identity, context with { OmitsRevision = transaction.OmitsRevision }, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => Enum.GetName(result.Result.Status)!;
@@ -136,23 +103,6 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         : _plan.Router.Quotas.TryTake(_plan.Transaction);
 
     protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.Environment.ThrottledWrite());
-
-    /// <summary>Performs a transaction that is stored as an ordered one until the upgrade to level 4 is finalized.</summary>
-    private async ValueTask<StoreReply<WriteResult>> WriteRangesAsync(RequestContext context, CancellationToken cancellationToken)
-    {
-        // A mismatch can mean that the first attempt came before the upgrade, and is remembered in the older form.
-        var router = _plan.Router;
-        if (router.Environment.Client.FeatureFloor >= FeatureLevels.Trimming
-            && await router.Writer.WriteAsync(_plan, identity, context, cancellationToken) is
-            { Result.Status: not (WriteStatus.IdempotencyMismatch or WriteStatus.NotUpgraded) } answer)
-        {
-            return answer;
-        }
-
-        var plan = await WritePlanner.PlanOrderedAsync(router, OrderedTranslation.Translate(_plan.Transaction), cancellationToken);
-        var reply = await router.Writer.WriteAsync(plan, identity, context, cancellationToken);
-        return reply with { Result = OrderedTranslation.TranslateBack(transaction, reply.Result) };
-    }
 
     private static void RequireAccess(AccessCheck access, Transaction steps)
     {

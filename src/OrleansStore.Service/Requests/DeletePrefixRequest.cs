@@ -29,11 +29,6 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
     {
         ArgumentNullException.ThrowIfNull(deletion);
         await base.ValidateAsync(router, context, cancellationToken);
-        if (deletion.Namespace.BelongsToFiles)
-        {
-            await router.RequireFilesAsync(cancellationToken);
-        }
-
         foreach (var token in deletion.Locks)
         {
             // Finding the keyspace of a lock can cost a request, which mode off does not need.

@@ -23,7 +23,6 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
     public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         key.IsDefault ? throw new ArgumentException("A read needs a key.")
         : !Enum.IsDefined(consistency) ? throw new ArgumentOutOfRangeException(null, consistency, "The consistency is unknown.")
-        : key.Namespace.BelongsToFiles ? ValidateFileAsync(router, context, cancellationToken)
         : base.ValidateAsync(router, context, cancellationToken);
 
     public override void RequireAccess(AccessCheck access) => access.At(consistency).Record(StoreAction.Read, key);
@@ -41,10 +40,4 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
         router.BucketOf(key),
         RequestId.None,
         new ReadResult(ReadStatus.Throttled, null, Revision.None, LogIndex.None) { RetryAfter = router.Options.ThrottleDelay });
-
-    private async ValueTask ValidateFileAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
-    {
-        await base.ValidateAsync(router, context, cancellationToken);
-        await router.RequireFilesAsync(cancellationToken);
-    }
 }

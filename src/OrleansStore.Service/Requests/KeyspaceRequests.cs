@@ -92,5 +92,5 @@ internal sealed class AdvanceRevisionsRequest(int firstBucket) : StoreRequest<(R
     public override void RequireAccess(AccessCheck access) => access.Operate();
 
     public override ValueTask<(Revision Lowest, int? Next)> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        new RevisionAdvancer(router.BucketWriter, router.Status, router.Time).AdvanceAsync(router.Routes, firstBucket, cancellationToken);
+        new RevisionAdvancer(router.BucketWriter).AdvanceAsync(router.Routes, firstBucket, cancellationToken);
 }

@@ -23,7 +23,7 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await base.ValidateAsync(router, context, cancellationToken);
-        _plan = await WritePlanner.PlanOrderedAsync(router, transaction, cancellationToken);
+        _plan = WritePlanner.PlanInKeyspace(router, new Transaction(transaction));
     }
 
     public override void RequireAccess(AccessCheck access)

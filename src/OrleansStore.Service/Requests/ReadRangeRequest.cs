@@ -49,7 +49,7 @@ internal sealed class ReadRangeRequest(KeyRange range) : DataRequest<RangeReply>
         }
 
         await base.ValidateAsync(router, context, cancellationToken);
-        await router.Watches.RequireRevisionsAsync(range, cancellationToken);
+        router.Watches.RequireRevisions(range);
     }
 
     public override void RequireAccess(AccessCheck access) => access.At(Consistency).Records(range.IsOneKey ? StoreAction.Read : StoreAction.Scan, range);

@@ -28,18 +28,6 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         await base.ValidateAsync(router, context, cancellationToken);
         router.Scanner.CheckMoment(scan);
         _kind = ChooseKind(router);
-        if (scan.IsDescending)
-        {
-            await router.Environment.RequireLevel6Async("A list in descending order", cancellationToken);
-        }
-        else if (scan.Namespace.BelongsToFiles || !scan.Delimiter.IsEmpty)
-        {
-            await router.RequireFilesAsync(cancellationToken);
-        }
-        else if (scan.IncludeTotals)
-        {
-            await router.RequireLevel3Async("Counting records", cancellationToken);
-        }
     }
 
     public override void RequireAccess(AccessCheck access) =>

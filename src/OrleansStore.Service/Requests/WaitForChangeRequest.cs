@@ -47,7 +47,7 @@ internal sealed class WaitForChangeRequest(ImmutableArray<KeyRange> ranges, Revi
 
         foreach (var range in ranges)
         {
-            await router.Watches.RequireRevisionsAsync(range, cancellationToken);
+            router.Watches.RequireRevisions(range);
             if (router.Watches.BucketOf(range) != router.Watches.BucketOf(ranges[0]))
             {
                 throw new StoreException(ErrorCode.CrossBucket, "A revision belongs to one bucket, so all ranges of a wait must be in the same bucket.");

@@ -28,12 +28,6 @@ public interface IStoreStatusSource
     /// <summary>Whether this process has begun to save memory.</summary>
     internal bool IsMemoryShort => false;
 
-    /// <summary>Whether all buckets are at the newest feature level, or are about to reach it without an operator.</summary>
-    internal bool IsUpgradeFinal => false;
-
-    /// <summary>Set after the feature level has changed; null if the source is not a datacenter.</summary>
-    internal Signal? Changed => null;
-
     /// <summary>The message with which requests are refused because this datacenter was removed from the store; null while it is a member.</summary>
     string? Removal => null;
 

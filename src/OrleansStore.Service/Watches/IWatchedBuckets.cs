@@ -23,9 +23,6 @@ internal interface IWatchedBuckets
     /// <summary>The most memory for one revision, and for the events that all watches are delivering.</summary>
     long MaxEventBytes { get; }
 
-    /// <summary>Whether every datacenter can read version 2 tokens.</summary>
-    bool UsesTimedTokens { get; }
-
     /// <summary>Whether the keyspace of a bucket was deleted, or is being deleted.</summary>
     bool IsDeleted(BucketId bucket);
 

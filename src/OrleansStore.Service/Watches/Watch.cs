@@ -40,9 +40,6 @@ internal sealed class Watch
 
     public IEnumerable<BucketFeed> Feeds => Cursors.Select(static cursor => cursor.Feed);
 
-    /// <summary>Whether tokens hold a time; see <see cref="ResumePoint.Time"/>.</summary>
-    public required Func<bool> UsesTimedTokens { get; init; }
-
     /// <inheritdoc cref="WatchRequest.FollowsAllBuckets"/>
     public bool FollowsAllBuckets { get; init; }
 
@@ -303,7 +300,7 @@ internal sealed class Watch
         }
 
         _isTokenOld = false;
-        return WatchToken.Encode(_store, Cursors[0].Bucket, _positions, UsesTimedTokens() ? _latestTime : null);
+        return WatchToken.Encode(_store, Cursors[0].Bucket, _positions, _latestTime);
     }
 
     private int OffsetOf(WatchCursor cursor) => (int)(cursor.Bucket.Number - Cursors[0].Bucket.Number);

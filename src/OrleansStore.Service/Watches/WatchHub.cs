@@ -65,7 +65,6 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             var starts = await PlanAsync(request, bucketIds, point, held, cancellationToken);
             watch = new Watch(request.Range, buckets.StoreId, starts, bucket => Hold(held, bucket))
             {
-                UsesTimedTokens = () => buckets.UsesTimedTokens,
                 FollowsAllBuckets = request.FollowsAllBuckets,
             };
             Register(watch);

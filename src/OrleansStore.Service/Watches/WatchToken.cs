@@ -50,11 +50,11 @@ internal static class WatchToken
     /// <param name="store">The store.</param>
     /// <param name="first">The first of the consecutive buckets.</param>
     /// <param name="positions">The position of each bucket.</param>
-    /// <param name="time">As <see cref="ResumePoint.Time"/>. Null selects version 1, which older releases can read.</param>
-    public static string Encode(StoreId store, BucketId first, ReadOnlySpan<Revision> positions, WallTime? time)
+    /// <param name="time">As <see cref="ResumePoint.Time"/>.</param>
+    public static string Encode(StoreId store, BucketId first, ReadOnlySpan<Revision> positions, WallTime time)
     {
-        var offset = time is null ? 0 : FindBase(positions);
-        var width = time is null || IsShort(positions, offset) ? 0 : Math.Min(MaxPositionBytes / positions.Length, sizeof(ulong));
+        var offset = FindBase(positions);
+        var width = IsShort(positions, offset) ? 0 : Math.Min(MaxPositionBytes / positions.Length, sizeof(ulong));
         Span<byte> bytes = stackalloc byte[MaxOtherBytes + (MaxVarintBytes * positions.Length)];
         var writer = new WireWriter(bytes);
         Write(ref writer, store, first, positions, time, width, offset);
@@ -143,19 +143,13 @@ internal static class WatchToken
         }
     }
 
-    private static void Write(ref WireWriter writer, StoreId store, BucketId first, ReadOnlySpan<Revision> positions, WallTime? time, int width, ulong offset)
+    private static void Write(ref WireWriter writer, StoreId store, BucketId first, ReadOnlySpan<Revision> positions, WallTime time, int width, ulong offset)
     {
-        writer.Byte(time is null ? FirstVersion : Version);
+        writer.Byte(Version);
         writer.Fixed128(store.Value);
         writer.Varint(first.Packed);
         writer.Varint((uint)positions.Length);
-        if (time is null)
-        {
-            WriteRevisions(ref writer, positions, 0);
-            return;
-        }
-
-        writer.Varint((ulong)time.Value.UnixMilliseconds);
+        writer.Varint((ulong)time.UnixMilliseconds);
         writer.Byte((byte)width);
         if (width == 0)
         {

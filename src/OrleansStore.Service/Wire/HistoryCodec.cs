@@ -18,7 +18,6 @@ namespace OrleansStore.Service.Wire;
 /// change    kind 1, with bit 6 if the previous record follows, bit 7 if it existed but is not known | Put: record (RecordCodec),
 ///             else: key (RecordCodec) | [previous record]
 /// </code>
-/// Offsets, pieces and splits are used from feature level 4 of the data on.
 /// </remarks>
 internal static class HistoryCodec
 {

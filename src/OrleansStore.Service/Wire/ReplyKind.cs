@@ -17,12 +17,12 @@ internal enum ReplyKind : byte
     /// <summary>A response from the change history. Requires feature level 3.</summary>
     History = 7,
 
-    /// <summary>The answer to a <see cref="RequestKind.Part"/>. From feature level 3 on.</summary>
+    /// <summary>The answer to a <see cref="RequestKind.Part"/>.</summary>
     Vote = 8,
 
-    /// <summary>The answer to a <see cref="RequestKind.Query"/>. From feature level 3 on.</summary>
+    /// <summary>The answer to a <see cref="RequestKind.Query"/>.</summary>
     Query = 9,
 
-    /// <summary>The answer to a <see cref="RequestKind.Cut"/>. From feature level 4 on.</summary>
+    /// <summary>The answer to a <see cref="RequestKind.Cut"/>.</summary>
     Cut = 10,
 }

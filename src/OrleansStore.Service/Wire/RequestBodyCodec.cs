@@ -13,16 +13,16 @@ namespace OrleansStore.Service.Wire;
 /// Outcome   identity of a form other than None, answered up to = 0 | first sent: 0, or 1 and 8, Unix milliseconds | slots 8, if the key holds per slot
 /// Read      consistency | key (RecordCodec)
 /// Page      consistency | options 1: bit 0 with values, bits 1 and 2 the moment: 0 now, 1 a revision v, 2 a time 8,
-///             3 what was deleted since a time 8 (from feature level 3 on), bit 3 with a delimiter, bit 4 with totals (both from level 4 on),
-///             bit 5 descending (from level 6 on; default namespace, no delimiter), others 0
+///             3 what was deleted since a time 8, bit 3 with a delimiter, bit 4 with totals,
+///             bit 5 descending (default namespace, no delimiter), others 0
 ///           | namespace v | limit v (1..1,000) | bytes v (1..WireLimits.MaxPageBytes)
 ///           | prefix: length v, bytes | start: length v, bytes | end: length v, bytes | moment | [delimiter: length v (1..1,024), bytes]
-/// History   HistoryCodec; from feature level 3 on
-/// consistency  1 (Uncommitted from feature level 2 on); or 4 and a log index v: an eventual read of at least that index (from feature level 3 on)
-/// Part      options 1: bit 0 waits, others 0 | a command of kind Prepare or Resolve (Buckets' CommandCodec); from feature level 3 on
-/// Query     options 1: bit 0 a revision follows, bit 1 may be stale (from data level 7 on) | [since v]
-///           | transaction (Buckets' TransactionCodec); from feature level 3 on
-/// Cut       CutCodec; from feature level 4 on
+/// History   HistoryCodec
+/// consistency  1; or 4 and a log index v: an eventual read of at least that index
+/// Part      options 1: bit 0 waits, others 0 | a command of kind Prepare or Resolve (Buckets' CommandCodec)
+/// Query     options 1: bit 0 a revision follows, bit 1 may be stale | [since v]
+///           | transaction (Buckets' TransactionCodec)
+/// Cut       CutCodec
 /// </code>
 /// </remarks>
 internal static class RequestBodyCodec

@@ -8,7 +8,7 @@ namespace OrleansStore.Service.Wire;
 /// <remarks>
 /// <code>
 /// scan     page request (RequestBodyCodec) | timeout in ms v | count v | { bucket v | splits 1 }
-/// answer   page (PageCodec) | 0, or 1 + the number of records v | count v | { unread bucket v } | for IndexedScan: count v | { applied index v }
+/// answer   page (PageCodec) | 0, or 1 + the number of records v | count v | { unread bucket v } | count v | { applied index v }
 /// query    the last bucket that is wanted v
 /// report   replica 8 | count v | { 0, or 1 + the last index v }
 /// </code>
@@ -47,7 +47,7 @@ internal static class SiloScanCodec
         return new SiloScan(page, [.. buckets], timeout);
     }
 
-    public static byte[] EncodeAnswer(SiloPage answer, bool hasIndexes = false) => Encode((ref writer) =>
+    public static byte[] EncodeAnswer(SiloPage answer) => Encode((ref writer) =>
     {
         // The totals of a page are limited to the size of one bucket.
         PageCodec.Write(ref writer, answer.Page with { Totals = null });
@@ -58,17 +58,14 @@ internal static class SiloScanCodec
             writer.Varint(bucket.Packed);
         }
 
-        if (hasIndexes)
+        writer.Varint((uint)answer.Indexes.Length);
+        foreach (var index in answer.Indexes)
         {
-            writer.Varint((uint)answer.Indexes.Length);
-            foreach (var index in answer.Indexes)
-            {
-                writer.Varint(index.Value);
-            }
+            writer.Varint(index.Value);
         }
     });
 
-    public static SiloPage DecodeAnswer(ReadOnlyMemory<byte> body, bool hasIndexes = false)
+    public static SiloPage DecodeAnswer(ReadOnlyMemory<byte> body)
     {
         var reader = new WireReader(body);
         var page = PageCodec.Read(ref reader);
@@ -79,7 +76,7 @@ internal static class SiloScanCodec
             unread[i] = ReadBucket(ref reader);
         }
 
-        var indexes = new LogIndex[hasIndexes ? reader.Count("indexes", 0, BucketCount.Max) : 0];
+        var indexes = new LogIndex[reader.Count("indexes", 0, BucketCount.Max)];
         for (var i = 0; i < indexes.Length; i++)
         {
             indexes[i] = new LogIndex(reader.Varint("applied index"));

@@ -22,20 +22,6 @@ public sealed class FileReplicaTests
         _group.Tick(1);
     }
 
-    [Fact]
-    public void Files_AreRefused_BelowLevel3()
-    {
-        var older = new ReplicaGroup(featureLevel: FeatureLevels.Coordination);
-        older.Elect(1);
-        Transaction[] all =
-        [
-            Transaction.Of(PutName("a", 1)), Transaction.Of(Operation.Delete(Block)), Transaction.Of(ReplicaGroup.Put("a", "1").HandingOver()),
-            Transaction.Of(ReplicaGroup.Put("a", "1"), Guard.Before(ReplicaGroup.Key("a"), WallTime.Max)),
-        ];
-
-        Assert.All(all, transaction => Assert.Equal(WriteStatus.NotUpgraded, older.Write(1, transaction).Status));
-    }
-
     [Theory]
     [InlineData(1, WriteStatus.Applied)]
     [InlineData(0, WriteStatus.PreconditionFailed)]

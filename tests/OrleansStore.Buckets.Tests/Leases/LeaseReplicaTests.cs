@@ -267,15 +267,6 @@ public sealed class LeaseReplicaTests
             () => new Transaction([], [Operation.Delete(lease.Key), Operation.Put(ReplicaGroup.Key("a"), default, owner: lease.Owner)]));
     }
 
-    [Fact]
-    public void Lease_IsRefused_WhileTheBucketIsOfTheFirstLevel()
-    {
-        var group = new ReplicaGroup();
-        group.Elect(1);
-        Assert.Equal(WriteStatus.NotUpgraded, group.Write(1, Transaction.Of(Operation.Grant(new LeaseId(1), TimeSpan.FromSeconds(5)))).Status);
-        Assert.Equal(0, group[1].Replica.State.LeaseCount);
-    }
-
     private int Leases => _group[1].Replica.State.LeaseCount;
 
     private LeaseId Grant(int seconds)

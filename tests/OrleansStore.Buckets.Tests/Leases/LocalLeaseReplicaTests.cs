@@ -108,19 +108,6 @@ public sealed class LocalLeaseReplicaTests
         Assert.True(_group[1].Replica.WakeAt - _group.Time.Wall > LocalLease.MaxTimeToLive);
     }
 
-    [Fact]
-    public void LocalAndLongLeases_AreRefused_BelowLevel3()
-    {
-        var group = new ReplicaGroup(featureLevel: FeatureLevels.Coordination);
-        group.Elect(1);
-        var twoDays = Transaction.Of(Operation.Grant(Lease, TimeSpan.FromDays(2)));
-
-        Assert.Equal(WriteStatus.NotUpgraded, group.Write(1, Grant(new LocalLease(TimeSpan.FromSeconds(5)))).Status);
-        Assert.Equal(WriteStatus.NotUpgraded, group.Write(1, twoDays).Status);
-        Assert.Equal(WriteStatus.Applied, group.Write(1, Transaction.Of(Operation.Grant(Lease, TimeSpan.FromDays(1)))).Status);
-        Assert.Equal(WriteStatus.Applied, _group.Write(1, twoDays).Status);
-    }
-
     private Transaction Grant(LocalLease terms) => Transaction.Of(terms.Grant(Lease, ++_nonce), Guard.NotExists(Lease.Key));
 
     private LeaseState Describe() => LeaseState.Of(_group.Ask(1, new ReadRequest(Lease.StateKey, ReadConsistency.Linearizable, _group.Later)).Read!.Record!);

@@ -207,15 +207,6 @@ public sealed class LockReplicaTests
         Assert.InRange((_group.Time.Wall - state.Since).TotalSeconds, 0, 1);
     }
 
-    [Fact]
-    public void Lock_IsRefused_WhileTheBucketIsOfTheFirstLevel()
-    {
-        var group = new ReplicaGroup();
-        group.Elect(1);
-        Assert.Equal(WriteStatus.NotUpgraded, group.Write(1, Transaction.Of(Request("job", 30, waits: false))).Status);
-        Assert.Equal(0, group[1].Replica.State.LockCount);
-    }
-
     private int Locks => _group[1].Replica.State.LockCount;
 
     private Operation Request(string name, int seconds, bool waits) =>

@@ -3,7 +3,6 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Restores;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tests.Replicas;
 using static OrleansStore.Buckets.Tests.Make;
 
 namespace OrleansStore.Buckets.Tests.Ordered;
@@ -21,19 +20,6 @@ public sealed class OrderedTransactionTests
         var state = BucketState.Create(limits ?? BucketLimits.Default);
         state.Apply(new RaiseFeatureLevelCommand(At(0), FeatureLevels.Restore));
         return state;
-    }
-
-    [Fact]
-    public void Leader_RefusesIt_BelowFeatureLevel3()
-    {
-        foreach (var (level, status) in new[] { (FeatureLevels.Coordination, WriteStatus.NotUpgraded), (FeatureLevels.Restore, WriteStatus.Applied) })
-        {
-            var group = new ReplicaGroup(featureLevel: level);
-            group.Elect(1);
-
-            Assert.Equal(status, group.Write(1, Of(PutOf("a"))).Status);
-            Assert.Equal(status == WriteStatus.Applied ? 1 : 0, group[1].Replica.State.Records.Count);
-        }
     }
 
     [Fact]

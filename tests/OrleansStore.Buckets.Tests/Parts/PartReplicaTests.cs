@@ -188,17 +188,6 @@ public sealed class PartReplicaTests
         Assert.Equal(VoteStatus.Committed, Resolve(1, PartVerdict.Commit).Status);
     }
 
-    [Fact]
-    public void Part_IsRefused_BelowItsFeatureLevel()
-    {
-        var old = new ReplicaGroup();
-        old.Elect(1);
-        old.Tick(1);
-        Assert.Equal(WriteStatus.NotUpgraded, old.Ask(1, RequestOf(1, "x", "1")).Vote!.Result.Status);
-        Assert.Equal(WriteStatus.NotUpgraded,
-            old.Ask(1, new PartRequest(new ResolveCommand(WallTime.Zero, Id(1), PartVerdict.Settle), false, old.Later)).Vote!.Result.Status);
-    }
-
     // The holder of a lock writes under it in another bucket: the lock must not end in between.
     [Fact]
     public void Lock_IsNotGivenToTheNext_WhileAPartCountsOnIt()

@@ -10,16 +10,12 @@ public sealed class ExtendedTransactionTests
     private static readonly Transaction Swap = new([Guard.Exists(Key("a"))], [Operation.Get(Key("a")), Put("a", "2")], otherwise: [Put("a", "1")]);
 
     [Fact]
-    public void Leader_RefusesThem_UntilTheBucketKnowsThem()
+    public void Leader_RaisesAnOldBucket_BeforeItProposesThem()
     {
         var identity = new RequestIdentity(RequestId.ForKey("k"));
-        var older = new ReplicaGroup();
-        older.Elect(1);
-        Assert.Equal(WriteStatus.NotUpgraded, older.Write(1, Swap, identity).Status);
-        Assert.Equal((0, 0), (older[1].Replica.State.KeyCount, older[1].Replica.State.Records.Count));
-
-        var group = new ReplicaGroup(featureLevel: FeatureLevels.Coordination);
+        var group = new ReplicaGroup();
         group.Elect(1);
+        group[1].Replica.FeatureFloor = FeatureLevels.Oldest;
         Assert.False(group.Write(1, Swap, identity).Succeeded);
         Assert.True(group.Write(1, Swap).Succeeded);
         Assert.False(group.Write(1, Swap, identity).Succeeded);

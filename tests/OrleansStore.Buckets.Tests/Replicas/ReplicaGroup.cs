@@ -208,7 +208,7 @@ internal sealed class ReplicaGroup
             // As if the group had begun at this level.
             var state = BucketState.Create(BucketLimits.Default);
             state.Apply(new RaiseFeatureLevelCommand(WallTime.Zero, featureLevel));
-            Replica = new BucketReplica(options, start, state, null, null, new SplitMix64(options.Raft.Id.Value), time);
+            Replica = new BucketReplica(options, start, state, null, null, new SplitMix64(options.Raft.Id.Value), time) { FeatureFloor = featureLevel };
         }
 
         public BucketReplica Replica { get; }

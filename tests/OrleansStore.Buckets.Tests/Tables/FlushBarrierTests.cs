@@ -198,6 +198,7 @@ public sealed class FlushBarrierTests
 
         var start = new RaftStartState { Config = GroupConfig.Create(voters) };
         var replica = new BucketReplica(new() { Raft = new RaftOptions { Id = id } }, start, state, null, null, new SplitMix64(1), default);
+        replica.FeatureFloor = state.FeatureLevel;
         (replica.Tables.MaxRangeBytes, replica.Conditions.IsBudgetExceeded) = (100 * ValueBytes, () => isOverrun);
         return replica;
     }

@@ -31,7 +31,7 @@ public sealed class ReplyMemoryTests
         var id = new ReplicaId(1);
         var start = new RaftStartState { Config = GroupConfig.Create([id]) };
         _replica = new BucketReplica(new() { Raft = new RaftOptions { Id = id } }, start, state, null, null, new SplitMix64(1), default);
-        (_replica.Conditions.ReplyBudget, _replica.CampaignsFirst) = (_budget, true);
+        (_replica.Conditions.ReplyBudget, _replica.CampaignsFirst, _replica.FeatureFloor) = (_budget, true, state.FeatureLevel);
         _replica.Wake(Time);
         Settle();
     }

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Claims;
 using System.Text;
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
@@ -117,28 +115,6 @@ public sealed class OrderedRequestTests
         Assert.Equal(1, store.Execute(store.Anonymous, Of(PutTo("{p}/a"), OrderedStep.Delete(Prefix("{p}")))).Result.Ordered!.Steps[1].Count);
         Assert.Equal(ErrorCode.CrossBucket, store.Refuse(store.Anonymous, Of(OrderedStep.Read(Prefix("a/")))).Code);
         Assert.Equal(ErrorCode.CrossBucket, store.Refuse(store.Anonymous, Of([.. "abcdef".Select(static key => PutTo($"{key}"))])).Code);
-    }
-
-    [Fact]
-    public void Store_RefusesIt_UntilTheUpgradeIsFinalized()
-    {
-        using var datacenters = new VirtualCluster(
-            new() { Datacenters = 1, BucketCount = 1, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
-        datacenters.AwaitReady();
-
-        var outcome = datacenters.Run(1, static async (store, context) =>
-        {
-            try
-            {
-                return $"{(await store.ExecuteAsync(Of(PutTo("a")), context, default)).Result.Status}";
-            }
-            catch (StoreException refusal)
-            {
-                return $"{refusal.Code}: {refusal.Message}";
-            }
-        });
-
-        Assert.StartsWith("NotUpgraded: ", outcome, StringComparison.Ordinal);
     }
 
     private static OrderedRequest Of(params ImmutableArray<OrderedStep> steps) => new(new OrderedTransaction(steps));

@@ -18,7 +18,6 @@ namespace OrleansStore.Embedded.Tests.Access;
 [Trait("Category", "Simulation")]
 public sealed class StoredModeTests : IDisposable
 {
-    private static readonly ProgramRelease Older = new(3, FeatureLevels.Coordination, "0.2.0");
     private static readonly int[] All = [1, 2, 3];
 
     private readonly GuardedStore _store = new(count: 3);
@@ -174,27 +173,6 @@ public sealed class StoredModeTests : IDisposable
     }
 
     [Fact]
-    public void NewStoreWithTheFlag_ServesNothing_WhileAFounderRunsAnOlderRelease()
-    {
-        Datacenters.Configure(own => own with { Access = new() { Mode = AccessMode.On } });
-        Datacenters.Replace(1);
-        Datacenters.Replace(2);
-        Datacenters.Configure(own => own with { Access = new() });
-        Datacenters.Configure(3, own => own with { Program = Older });
-        Datacenters.Replace(3);
-        _store.RunFor(5);
-
-        Assert.Contains("no older release", Datacenters[1].Store.NotReadyReason, StringComparison.Ordinal);
-        Assert.NotEqual(WriteStatus.Applied, _store.Execute(_store.Root, Put("a")).Result.Status);
-
-        Datacenters.Upgrade(3, ProgramRelease.Current);
-        _store.RunFor(2);
-        Datacenters.Run(3, static (store, _) => store.FinalizeUpgradeAsync(default));
-        Datacenters.AwaitReady();
-        Assert.All(All, AssertEnforces);
-    }
-
-    [Fact]
     public void NewStoreWithTheFlag_HasStoredTheMode_WhenItIsReady_AndNeverWarns()
     {
         Datacenters.Configure(own => own with { Access = new() { Mode = AccessMode.On } });
@@ -208,25 +186,6 @@ public sealed class StoredModeTests : IDisposable
             Assert.Empty(All.SelectMany(WarningsOf));
             _store.RunFor(0.5);
         }
-    }
-
-    [Fact]
-    public void OlderData_RefusesTheFlagAndTheRequest_UntilTheUpgradeIsFinalized()
-    {
-        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 2, Program = Older });
-        store.Upgrade(1, ProgramRelease.Current);
-        store.AwaitReady();
-        var refusal = store.Run(1, static async (each, _) => await Assert.ThrowsAsync<StoreException>(
-            () => each.Access!.Options.Modes!.SetAsync(AccessMode.Audit, default).AsTask()));
-        Assert.Equal(ErrorCode.NotUpgraded, refusal.Code);
-
-        store.Configure(own => own with { Access = new() { Mode = AccessMode.Audit } });
-        store.Upgrade(1, ProgramRelease.Current);
-        store.World.RunUntil(() => store.Failure is not null, TimeSpan.FromSeconds(5));
-
-        var failure = Assert.IsType<StoreException>(store.Failure!.GetBaseException());
-        Assert.Equal(ErrorCode.IdentityMismatch, failure.Code);
-        Assert.Contains("ostore upgrade finalize", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

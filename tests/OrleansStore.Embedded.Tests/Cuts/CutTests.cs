@@ -2,8 +2,6 @@ using OrleansStore.Backup.Cuts;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Access;
 using OrleansStore.Embedded.Tests.Harness;
@@ -339,16 +337,6 @@ public sealed class CutTests
         Assert.True(taking.IsCompleted);
         var refusal = Assert.Throws<StoreException>(() => Finish(store, taking));
         Assert.Contains("of the keyspace default, but it has none", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Backup_IsRefused_WhileADatacenterRunsAnOlderRelease()
-    {
-        using var store = new VirtualCluster(new() { Seed = 11, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
-        store.Upgrade(1, ProgramRelease.Current);
-        store.AwaitReady();
-
-        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Take(store)));
     }
 
     private static void WriteKeys(VirtualCluster store, int count, string value) =>

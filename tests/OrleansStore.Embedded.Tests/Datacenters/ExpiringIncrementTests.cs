@@ -1,5 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -34,25 +32,6 @@ public sealed class ExpiringIncrementTests
 
         Assert.Null(Read(store, 3, Default, "hits-0"));
         Assert.Equal(Enumerable.Repeat<long?>(1, keys), Count(store, 3, keys).Steps.Select(step => step.Number));
-    }
-
-    [Theory]
-    [InlineData(1)]
-    [InlineData(8)]
-    public void Increment_IsRefused_UntilTheUpgradeIsFinalized(int keys)
-    {
-        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 4, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
-        for (var number = 1; number <= 3; number++)
-        {
-            store.Upgrade(number, ProgramRelease.Current);
-            store.AwaitReady();
-            Assert.Equal(WriteStatus.NotUpgraded, Count(store, 1, keys).Status);
-        }
-
-        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
-        store.World.RunFor(TimeSpan.FromSeconds(2));
-
-        Assert.Equal(Enumerable.Repeat<long?>(1, keys), Count(store, 1, keys).Steps.Select(step => step.Number));
     }
 
     private static WriteResult Count(VirtualCluster store, int through, int keys) => Commit(store, through, Default, new Transaction(

@@ -1,6 +1,5 @@
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Storage.Testing;
@@ -69,24 +68,6 @@ public sealed class RecordsOnDiskTests
         store.DiskOf(1).Fails = static operation => operation.Kind == DiskOperationKind.Read && IsTable(operation.Path);
         Assert.Equal(ReadStatus.Unavailable, Get(store, 1, 0).Status);
         store.DiskOf(1).Fails = null;
-        AssertRecords(store, through: 1);
-    }
-
-    [Fact]
-    public void Upgrade_WritesNoTable_UntilItIsFinalized()
-    {
-        using var store = new VirtualCluster(Settings() with { Program = new ProgramRelease(4, FeatureLevels.Restore, "0.3.0") });
-        foreach (var number in store.Numbers)
-        {
-            store.Upgrade(number, ProgramRelease.Current);
-            store.AwaitReady();
-        }
-
-        Fill(store);
-        Assert.All(store.Numbers, number => Assert.Equal(0, TableBytes(store, number)));
-        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(default));
-        AssertRecords(store, through: 1);
-        AwaitTables(store);
         AssertRecords(store, through: 1);
     }
 

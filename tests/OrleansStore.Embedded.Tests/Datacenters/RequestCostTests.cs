@@ -81,8 +81,6 @@ public sealed class RequestCostTests : IDisposable
 
         public LinkState StateOf(DatacenterId peer) => inner.StateOf(peer);
 
-        public uint FeatureLevelOf(DatacenterId peer) => inner.FeatureLevelOf(peer);
-
         public IReadOnlyList<LinkStatus> Status() => inner.Status();
     }
 }

@@ -1,5 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -30,25 +28,6 @@ public sealed class RevisionAdvanceTests
         store.AwaitReady();
         Assert.InRange(first.Lowest.Value, 1UL << 40, 1UL << 53);
         Assert.All(Enumerable.Range(0, 20), i => Assert.True(Write(store, 2, Default, $"key-{i}", "1").Revision > first.Lowest));
-    }
-
-    [Fact]
-    public void Advance_IsRefused_UntilTheUpgradeIsFinalized()
-    {
-        using var store = new VirtualCluster(new() { Seed = 2, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
-        Write(store, 1, Default, "a", "1");
-        for (var number = 1; number <= 3; number++)
-        {
-            store.Upgrade(number, ProgramRelease.Current);
-            store.AwaitReady();
-        }
-
-        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Advance(store, 0)));
-        Assert.Equal(new Revision(2), Write(store, 1, Default, "a", "2").Revision);
-
-        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
-        store.World.RunFor(TimeSpan.FromSeconds(2));
-        Assert.True(Advance(store, 0).Lowest < Write(store, 1, Default, "a", "3").Revision);
     }
 
     private static (Revision Lowest, int? Next) Advance(VirtualCluster store, int first) =>

@@ -176,17 +176,6 @@ public sealed class RoundTripTests : IDisposable
         Assert.Equal((1, 2), Count(Put));
     }
 
-    [Fact]
-    public void StoreWithAnOlderRelease_WaitsForTheLeader()
-    {
-        _store.Configure(own => own with { Program = new(4, 3, "0.3.0") });
-        Start();
-        Array.ForEach([1, 2], number => _store.Upgrade(number, new ClusterSettings().Program));
-        _store.World.RunFor(TimeSpan.FromSeconds(10));
-
-        Assert.Equal(((1, 2), (0, 1)), (Count(Put), Count(Get)));
-    }
-
     private void Start(KeyspacePolicy? policy = null)
     {
         Array.ForEach([1, 2, 3], number => _store.Start(number));

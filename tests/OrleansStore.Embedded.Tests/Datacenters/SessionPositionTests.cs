@@ -1,5 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
@@ -15,15 +13,14 @@ public sealed class SessionPositionTests
     private static readonly StoreKey Key = StoreKey.FromText("order");
 
     [Theory]
-    [InlineData(1, false, false)]
-    [InlineData(1, true, false)]
-    [InlineData(3, false, false)]
-    [InlineData(3, true, false)]
-    [InlineData(3, false, true)]
-    public void Scan_AdvancesThePosition(int through, bool counts, bool hasOlderPeers)
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    public void Scan_AdvancesThePosition(int through, bool counts)
     {
         // As a witness, dc3 gets its pages from another silo.
-        using var store = new VirtualCluster(new() { Program = hasOlderPeers ? new(5, FeatureLevels.Trimming, "0.4.0") : ProgramRelease.Current });
+        using var store = new VirtualCluster();
         store.PutKeyspace(new KeyspaceWish("orders") { Buckets = 4, Policy = new() { Synchronous = ["dc1", "dc2"], Witness = "dc3" } });
         var (seen, other) = (new StorePosition(), new StorePosition());
         var bucket = Write(store, "orders", seen);
@@ -36,7 +33,7 @@ public sealed class SessionPositionTests
             store, through, "orders", (own, context) => own.ScanAsync(counts ? scan.ToCount() : scan, context with { Seen = seen }, CancellationToken.None));
 
         Assert.Equal(ReadStatus.Found, page.Status);
-        Assert.True(hasOlderPeers ? seen.Find(bucket) is null : seen.Find(bucket) >= other.Find(bucket), $"{seen.Find(bucket)} after {other.Find(bucket)}");
+        Assert.True(seen.Find(bucket) >= other.Find(bucket), $"{seen.Find(bucket)} after {other.Find(bucket)}");
     }
 
     [Fact]
@@ -68,16 +65,6 @@ public sealed class SessionPositionTests
 
         Assert.Equal(ReadStatus.Found, store.Finish(read));
         Assert.NotEmpty(seen.ToString());
-    }
-
-    [Fact]
-    public void EmptySilo_DoesNotAskForAnUpgrade()
-    {
-        using var store = new VirtualCluster();
-        ReplaceAndIsolate(store);
-        var count = new ScanRequest(NamespaceId.Default, limit: 1).ToCount();
-
-        Assert.Equal(ErrorCode.Unavailable, KeyspaceCalls.Refuse(() => store.Run(3, (own, context) => own.ScanAsync(count, context, CancellationToken.None))));
     }
 
     private static void ReplaceAndIsolate(VirtualCluster store)

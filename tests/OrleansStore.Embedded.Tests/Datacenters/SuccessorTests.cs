@@ -1,9 +1,7 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
-using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
@@ -22,23 +20,25 @@ public sealed class SuccessorTests
     [InlineData(3)]
     public void Topology_CanChangeAfterTheUpgrade_WhenMostFoundersWereReplacedBeforeIt(int replaced)
     {
-        using var store = new VirtualCluster(new() { BucketCount = 4, Program = new ProgramRelease(2, FeatureLevels.Initial, "0.1.0") });
+        using var store = new VirtualCluster(new() { BucketCount = 4 });
         Write(store, 1, Keyspace.DefaultName, "old", "kept");
+        var first = store[1].Uplink.Topology;
         for (var number = 1; number <= replaced; number++)
         {
             store.Replace(number);
             store.AwaitReady();
         }
 
-        for (var number = 1; number <= 3; number++)
+        store.Numbers.ToList().ForEach(store.Stop);
+        foreach (var number in store.Numbers)
         {
-            store.Upgrade(number, ProgramRelease.Current);
-            store.AwaitReady();
+            var (disk, path) = (store.DiskOf(number), $"data/dc{number}/{FormationRecord.FileName}");
+            var record = FormationRecord.Decode(path, disk.Content(path));
+            disk.Put(path, (record with { MinimumLevels = MinimumFeatureLevels.Initial, Register = null, Topology = first }).Encode());
+            store.Start(number);
         }
 
-        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number].Buckets.Links().All(link => link.State == LinkState.Up)), Patience);
-        store.World.RunFor(TimeSpan.FromSeconds(1));
-        store.Run(3, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
+        store.AwaitReady();
         Put(store, 3, new KeyspaceWish("first") { Buckets = 1 });
 
         // From then on a majority is enough again.
@@ -46,45 +46,6 @@ public sealed class SuccessorTests
         Put(store, 2, new KeyspaceWish("second") { Buckets = 1 });
         Write(store, 2, "first", "new", "taken");
         Assert.Equal("kept", Read(store, 3, Keyspace.DefaultName, "old"));
-    }
-
-    // The one that is away may know of a topology that the lost ones chose. The four that are replaced hold no bucket, and so join at once.
-    // Only survivors of release 0.4 admit them while one is away.
-    [Fact]
-    public void Topology_WaitsForEveryDatacenter_WhenMostAcceptorsAreLost()
-    {
-        using var store = new VirtualCluster(new() { Datacenters = 7, BucketCount = 1, Program = new ProgramRelease(5, FeatureLevels.Trimming, "0.4.0") });
-        Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
-        var ring = store[1].Buckets.Placement.DatacentersOf(new BucketId(0)).ToArray().Select(static datacenter => (int)datacenter.Value).ToList();
-        var (replaced, asked) = (Enumerable.Range(1, 7).Except(ring).ToList(), store[ring[0]]);
-        var epoch = asked.Uplink.Topology.Epoch;
-        store.Stop(ring[2]);
-        replaced.ForEach(store.Replace);
-        store.AwaitReady();
-
-        Assert.Equal(ErrorCode.OutcomeUnknown, Refuse(() => Put(store, ring[0], new KeyspaceWish("after") { Buckets = 1 })));
-        Assert.Equal(epoch, asked.Uplink.Topology.Epoch);
-
-        store.Start(ring[2]);
-        store.World.RunUntil(() => asked.Uplink.Topology.Epoch > epoch, Patience);
-        Put(store, ring[0], new KeyspaceWish("after") { Buckets = 1 });
-    }
-
-    // The survivor may have missed a topology, and empty folders know no better. Without a majority for their buckets these never finish joining.
-    // Only a survivor of release 0.4 lets them begin.
-    [Fact]
-    public void Topology_IsNotChosen_ByFoldersThatStillJoin()
-    {
-        using var store = new VirtualCluster(new() { BucketCount = 1, Program = new ProgramRelease(5, FeatureLevels.Trimming, "0.4.0") });
-        store.Configure(own => own with { Program = ProgramRelease.Current });
-        Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
-        var epoch = store[1].Uplink.Topology.Epoch;
-        store.Replace(2);
-        store.Replace(3);
-        store.World.RunUntil(() => store[1].Uplink.Members.Count(static member => member.IsJoining) == 2, Patience);
-
-        Assert.Equal(ErrorCode.OutcomeUnknown, Refuse(() => Put(store, 1, new KeyspaceWish("after") { Buckets = 1 })));
-        Assert.Equal(epoch, store[1].Uplink.Topology.Epoch);
     }
 
     // The datacenter that creates the keyspace has never met the new folder, which says "ready" already. No client touches a bucket of it.

@@ -79,10 +79,10 @@ public sealed class TopologyPlanTests
         }
     }
 
-    [Theory, InlineData(3, false), InlineData(5, true)]
-    public void FullHistory_NeedsTheUpgrade_OnlyForKeyspacesThatSomeDatacentersDidNotFound(int datacenters, bool needsUpgrade)
+    [Theory, InlineData(3), InlineData(5)]
+    public void FullHistory_IsShortened_AlthoughAKeyspaceDependsOnIt(int datacenters)
     {
-        // The previous release wrote such topologies: the history is full, and a keyspace depends on all of it.
+        // Release 0.2 wrote such topologies: the history is full, and a keyspace depends on all of it.
         var topology = Create(datacenters);
         for (var i = 0; i < Topology.MaxPastGoals; i++)
         {
@@ -90,11 +90,8 @@ public sealed class TopologyPlanTests
         }
 
         topology = topology.AddKeyspace("orders", new BucketCount(4), static datacenter => ReplicaId.Create(datacenter.Value, 9));
-        var (old, change) = (new TopologyPlan(topology, placementOf: null), new DatacenterChange(Add, "next"));
 
-        Assert.Equal(needsUpgrade ? ErrorCode.NotUpgraded : null, (Xunit.Record.Exception(() => old.Apply(change)) as StoreException)?.Code);
-        Assert.Equal("europe", old.Apply(new(Set, "dc1") { Region = "europe" }).Datacenters[0].Region);
-        Assert.Single(Apply(topology, change).PastGoals.Skip(1));
+        Assert.Single(Apply(topology, new(Add, "next")).PastGoals.Skip(1));
     }
 
     private static Topology Apply(Topology topology, DatacenterChange change) => new TopologyPlan(topology, PlacementMap.Create).Apply(change);

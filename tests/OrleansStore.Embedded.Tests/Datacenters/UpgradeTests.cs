@@ -16,7 +16,7 @@ public sealed class UpgradeTests
 {
     private const int Buckets = 8;
 
-    private static readonly ProgramRelease Old = new(2, FeatureLevels.Initial, "0.1.0");
+    private static readonly ProgramRelease Old = ProgramRelease.Oldest;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Dictionary<StoreKey, string> _acknowledged = [];
@@ -42,43 +42,14 @@ public sealed class UpgradeTests
         Upgrade(store, 1, ProgramRelease.Current);
         Upgrade(store, 2, Old);
         Upgrade(store, 2, ProgramRelease.Current);
-        Assert.Equal([FeatureLevels.Initial], LevelsOf(store).Distinct());
+        Assert.Equal([FeatureLevels.Oldest], LevelsOf(store).Distinct());
         Assert.Contains(store[1].Store.Readiness.Reasons, reason => reason is { Code: ReadinessCodes.UpgradePending, IsBlocking: false });
 
         Assert.False(Finalize(store, 3).IsPending);
         store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number].Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
-        store.RunUntil(() => store[1].Store.Readiness.Reasons.All(static reason => reason.Code != ReadinessCodes.CatchingUp), Patience);
-        Assert.Empty(store[1].Store.Readiness.Reasons);
-        WriteToAll(store);
-        AwaitLevel(store, FeatureLevels.Supported);
-        AssertNothingIsLost(store);
-    }
 
-    [Theory]
-    [InlineData(3, FeatureLevels.Coordination, "0.2.0")]
-    [InlineData(4, FeatureLevels.Restore, "0.3.0")]
-    [InlineData(5, FeatureLevels.Trimming, "0.4.0")]
-    [InlineData(6, FeatureLevels.Growth, "0.5.0")]
-    [InlineData(7, FeatureLevels.Hardening, "0.6.0")]
-    [InlineData(8, FeatureLevels.Contention, "0.7.0")]
-    [InlineData(9, FeatureLevels.GrowingKeyspaces, "0.8.0")]
-    public void StoreOfAnEarlierRelease_StaysAtItsLevel_UntilTheUpgradeIsFinalized(uint linkLevel, ushort level, string name)
-    {
-        var earlier = new ProgramRelease(linkLevel, level, name);
-        using var store = new VirtualCluster(new() { Seed = 6, BucketCount = Buckets, Program = earlier });
-        WriteToAll(store);
-        AwaitLevel(store, level);
-        Upgrade(store, 1, ProgramRelease.Current);
-        Upgrade(store, 2, ProgramRelease.Current);
-        Assert.Equal(ErrorCode.NotUpgraded, TryFinalize(store, 1));
-        Upgrade(store, 3, ProgramRelease.Current);
-        Upgrade(store, 2, earlier);
-        Upgrade(store, 2, ProgramRelease.Current);
-        Assert.Equal([level], LevelsOf(store).Distinct());
-
-        store.World.RunFor(TimeSpan.FromSeconds(2));
-        Assert.False(Finalize(store, 3).IsPending);
-        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number].Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
+        // The restarts have put a datacenter on probation.
+        store.RunUntil(() => store[1].Store.Readiness.Reasons.IsEmpty, 3 * Patience);
         WriteToAll(store);
         AwaitLevel(store, FeatureLevels.Supported);
         AssertNothingIsLost(store);
@@ -93,7 +64,7 @@ public sealed class UpgradeTests
         store.AwaitReady();
         var version = store.Run(1, static (datacenter, _) => datacenter.GetVersionAsync());
         Assert.Equal(
-            (FeatureLevels.Initial, true, "dc3 runs an older release, which supports feature level 1."), (version.Level, version.CanGoBack, version.WaitsFor));
+            (FeatureLevels.Oldest, true, "dc3 runs release 0.8.0, which supports feature level 8."), (version.Level, version.CanGoBack, version.WaitsFor));
         Assert.Equal(ErrorCode.NotUpgraded, TryFinalize(store, 1));
 
         store.Upgrade(3, ProgramRelease.Current);

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
@@ -116,26 +115,9 @@ public sealed class EnablingTests : IDisposable
     }
 
     [Fact]
-    public void DataOfAnOlderRelease_IsEncryptedOnlyAfterTheUpgradeIsFinalized()
-    {
-        using var store = new VirtualCluster(
-            new() { Datacenters = 1, Seed = 5, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
-        WriteSecrets(store, 4);
-        store.Configure(1, own => own with { Program = ProgramRelease.Current });
-
-        Assert.Contains("ostore upgrade finalize", RefuseStart(store, 1, _key.Options));
-
-        Restart(store, 1, new EncryptionOptions());
-        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
-        Restart(store, 1, _key.Options);
-        AwaitEncrypted(store);
-        AssertSecrets(store, 1, 4);
-    }
-
-    [Fact]
     public void EmptyDatacenter_JoinsAnOlderStoreWithAKey_AndRestarts()
     {
-        using var store = new VirtualCluster(new() { Seed = 6, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
+        using var store = new VirtualCluster(new() { Seed = 6, BucketCount = 2, Program = ProgramRelease.Oldest });
         WriteSecrets(store, 4);
         store.Configure(3, own => own with { Program = ProgramRelease.Current });
         store.Configure(3, own => own with { Encryption = _key.Options });

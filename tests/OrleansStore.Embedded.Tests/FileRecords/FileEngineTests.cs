@@ -1,5 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Access;
 using OrleansStore.Embedded.Tests.Harness;
@@ -116,29 +114,6 @@ public sealed class FileEngineTests
             store.World.RunFor(TimeSpan.FromSeconds(1));
             return store.Commit(new Transaction([], [.. steps]), "media").Status;
         }
-    }
-
-    [Fact]
-    public void Files_AreRefused_UntilTheUpgradeIsFinalized()
-    {
-        using var store = new VirtualCluster(new() { Seed = 5, BucketCount = 2, Program = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0") });
-        Action[] uses =
-        [
-            () => Assert.Equal(WriteStatus.Applied, store.Commit(PutName("a")).Status),
-            () => store.Scan(new ScanRequest(NamespaceId.Files) { Delimiter = Bytes("/") }),
-            () => store.Execute(new BucketTimeRequest(Name("a"))),
-            () => KeyspaceCalls.Put(store, 1, new KeyspaceWish("media") { Policy = new KeyspacePolicy { FileCopies = 1 } }),
-        ];
-        for (var number = 1; number <= 3; number++)
-        {
-            store.Upgrade(number, ProgramRelease.Current);
-            store.AwaitReady();
-            Assert.All(uses, use => Assert.Equal(ErrorCode.NotUpgraded, KeyspaceCalls.Refuse(use)));
-        }
-
-        store.Run(1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
-        store.World.RunFor(TimeSpan.FromSeconds(2));
-        Assert.All(uses, static use => use());
     }
 
     [Theory]

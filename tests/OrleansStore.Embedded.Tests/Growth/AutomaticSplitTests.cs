@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -66,16 +65,5 @@ public sealed class AutomaticSplitTests
         var time = TimeOf(store, () => store.RunUntil(() => names.TrueForAll(name => store[1].Splits.Describe(name).Buckets == 2)));
 
         Assert.InRange(time, TimeSpan.Zero, TimeSpan.FromSeconds(10));
-    }
-
-    [Fact]
-    public void Splits_AreOffAndRefused_BeforeTheUpgrade()
-    {
-        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1, Program = new(3, FeatureLevels.Coordination, "0.2.0") });
-        Put(store, 1, new KeyspaceWish(Orders) { Buckets = 2 });
-
-        Assert.Equal(0, store[1].Splits.Describe(Orders).SplitBytes);
-        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Put(store, 1, new KeyspaceWish(Orders) { Policy = Small })));
-        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => store.Run(1, () => store[1].Splits.SplitAsync(Orders, 4, isDryRun: false, default))));
     }
 }

@@ -1,5 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -10,15 +8,13 @@ namespace OrleansStore.Embedded.Tests.Growth;
 public sealed class CompressedTablesTests
 {
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    public void Tables_AreCompressed_OnlyAtTheNewLevel_AndIfThePolicyAllowsIt(bool isFinalized, bool isAllowed)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Tables_AreCompressed_IfThePolicyAllowsIt(bool isAllowed)
     {
         using var store = new VirtualCluster(new()
         {
             Datacenters = 1,
-            Program = isFinalized ? ProgramRelease.Current : new(5, FeatureLevels.Trimming, "0.4.0"),
             Buckets = new() { Tables = new() { ChangeBytes = 4096 } },
         });
         var value = new string('x', 30_000);
@@ -26,7 +22,7 @@ public sealed class CompressedTablesTests
         Write(store, 1, "orders", "key", value);
         store.RunUntil(() => ListTables().Any());
 
-        Assert.Equal(isFinalized && isAllowed, ListTables().Sum(path => store.DiskOf(1).Content(path).Length) < value.Length);
+        Assert.Equal(isAllowed, ListTables().Sum(path => store.DiskOf(1).Content(path).Length) < value.Length);
         store.Restart(1);
         store.AwaitReady();
         Assert.Equal(value, Read(store, 1, "orders", "key"));

@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Replicas.Moves;
 using OrleansStore.Service.Replicas.Turns;
@@ -40,20 +39,6 @@ public sealed class GrowingKeyspaceTests
         Assert.All([0, -1, 3, 128], count => Assert.Equal(ErrorCode.BadRequest, Refuse(() => Put(store, 1, new(Orders) { BucketsInUse = count }))));
         Assert.Equal(ErrorCode.BadRequest, Refuse(() => Put(store, 1, new(Orders) { Buckets = 1, BucketsInUse = 1 })));
         Assert.All([1, 32, 128], count => Assert.Equal(ErrorCode.KeyspaceDiffers, Refuse(() => Put(store, 1, new("default") { Buckets = count }))));
-    }
-
-    [Fact]
-    public void Keyspace_Has64Buckets_BeforeTheUpgrade()
-    {
-        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1, Program = new(8, FeatureLevels.Contention, "0.7.0") });
-
-        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Put(store, 1, new KeyspaceWish(Orders) { BucketsInUse = 1 })));
-        Assert.Null(Put(store, 1, new KeyspaceWish(Orders)).BucketsInUse);
-        Put(store, 1, new KeyspaceWish("small") { Buckets = 2 });
-        Split(store, "small", 4);
-
-        Assert.Equal(64, store[1].Splits.Describe(Orders).Buckets);
-        Assert.DoesNotContain(store[1].Uplink.Topology.KeyspaceSet.Splits.Values, static plan => plan.Grows || plan.Spreads);
     }
 
     [Theory]

@@ -68,8 +68,6 @@ public sealed class ManySilosTests(ITestOutputHelper output)
 
         public DatacenterCondition ConditionOf(DatacenterId peer) => inner.ConditionOf(peer);
 
-        public uint FeatureLevelOf(DatacenterId peer) => inner.FeatureLevelOf(peer);
-
         public IReadOnlyList<LinkStatus> Status() => inner.Status();
     }
 }

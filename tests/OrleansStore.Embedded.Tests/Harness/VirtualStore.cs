@@ -105,7 +105,7 @@ internal sealed class VirtualStore : IDisposable
         var retry = new OutageRetry("the database", process.Time, node.Logger);
         IFormationStorage home = node.Database is null
             ? new FolderFormationStorage(node.Disk, await DataFolder.OpenAsync(node.Disk, $"data/dc{node.Number}"))
-            : new DatabaseFormationStorage(await OpenDatabaseAsync(node, process, random.Fork()), isShared: false, retry);
+            : new DatabaseFormationStorage(await OpenDatabaseAsync(node, process, random.Fork()), retry);
         node.Formation = await StoreFormation.OpenAsync(home, topology, Identities.Dc(node.Number), random.Fork(), node.Logger, process.Time, node.Program);
         retry.Enable(CancellationToken.None);
         var peers = topology.Datacenters.Where(datacenter => datacenter.Id != Identities.Dc(node.Number)).Select(

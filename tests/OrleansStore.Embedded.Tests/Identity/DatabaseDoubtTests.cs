@@ -56,7 +56,7 @@ public sealed class DatabaseDoubtTests
         {
             Run(store, node, async () =>
             {
-                var home = new DatabaseFormationStorage(node.Home!, isShared: false, retry: null);
+                var home = new DatabaseFormationStorage(node.Home!, retry: null);
                 await home.WriteHistoryAsync((await home.ReadHistoryAsync())!.ToClosed());
             });
             store.Kill(node);

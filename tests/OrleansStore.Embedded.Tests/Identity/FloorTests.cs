@@ -12,7 +12,7 @@ public sealed class FloorTests
     private const string Record = "data/dc3/formation.bin";
     private const ushort Newest = FeatureLevels.Supported;
 
-    private static readonly ProgramRelease Old = new(2, 1, "0.1.0");
+    private static readonly ProgramRelease Old = ProgramRelease.Oldest;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     [Fact]
@@ -29,43 +29,18 @@ public sealed class FloorTests
         Restart(store, store[1], ProgramRelease.Current);
         Restart(store, store[2], ProgramRelease.Current);
         PassTime(store, TimeSpan.FromHours(48));
-        Assert.True(AreAt(store, 1));
+        Assert.True(AreAt(store, Old.Supported));
 
         Restart(store, store[3], ProgramRelease.Current);
         PassTime(store, TimeSpan.FromHours(23));
-        Assert.True(AreAt(store, 1));
+        Assert.True(AreAt(store, Old.Supported));
 
         // The release before can come back, and the wait begins anew.
         Restart(store, store[2], Old);
         Restart(store, store[2], ProgramRelease.Current);
         PassTime(store, TimeSpan.FromHours(23));
-        Assert.True(AreAt(store, 1));
+        Assert.True(AreAt(store, Old.Supported));
 
-        PassTime(store, TimeSpan.FromHours(2));
-        store.World.RunUntil(() => AreAt(store, Newest), Patience);
-    }
-
-    // All at once, down and up again: no program that counts the hours has seen the one that does not.
-    [Fact]
-    public void UpgradedStore_WaitsForADayAnew_WhenTheFirstReleaseHasRunUnseen()
-    {
-        var store = Formed(Old);
-        foreach (var node in store.Nodes)
-        {
-            Restart(store, node, ProgramRelease.Current);
-        }
-
-        PassTime(store, TimeSpan.FromHours(23));
-        store.Nodes.ToList().ForEach(store.Kill);
-        foreach (var node in store.Nodes)
-        {
-            node.Disk.Put($"data/dc{node.Number}/formation.bin", AfterAStartOfTheFirstRelease(node.Disk.Content($"data/dc{node.Number}/formation.bin")));
-        }
-
-        PassTime(store, TimeSpan.FromHours(48));
-        Assert.True(AreAt(store, 1));
-        PassTime(store, TimeSpan.FromHours(23));
-        Assert.True(AreAt(store, 1));
         PassTime(store, TimeSpan.FromHours(2));
         store.World.RunUntil(() => AreAt(store, Newest), Patience);
     }
@@ -78,7 +53,7 @@ public sealed class FloorTests
         Restart(store, store[2], ProgramRelease.Current);
         Ask(store[1]);
         store.World.RunFor(TimeSpan.FromSeconds(2));
-        Assert.True(AreAt(store, 1));
+        Assert.True(AreAt(store, Old.Supported));
 
         Restart(store, store[3], ProgramRelease.Current);
         Ask(store[1]);
@@ -115,10 +90,13 @@ public sealed class FloorTests
         store.World.RunUntil(() => AreAt(store, Newest), Patience);
         store.Kill(store[3]);
         store[3].Disk = VirtualStore.EmptyDisk(99);
-        store[3].Program = Old;
+        store[3].Program = new ProgramRelease(LinkLevel: 8, Supported: 7, "0.7.0");
         store.Start(store[3]);
         store.World.RunUntil(() => store[3].Links?.Status().All(status => status.State == LinkState.Refused) == true, Patience);
-        Assert.All(store[3].Links!.Status(), status => Assert.Contains("start dc3 with release", status.Reason, StringComparison.Ordinal));
+        store.World.RunUntil(() => store[1].Links!.Status()[1].State == LinkState.Refused, Patience);
+        Assert.All(
+            store[3].Links!.Status().Append(store[1].Links!.Status()[1]),
+            status => Assert.Matches(@"dc3 runs release 0\.7, but dc[12] needs peers of release 0\.8\.0 or later; stop all servers", status.Reason));
         Assert.Equal(FormationPhase.Empty, store[3].Formation!.Own.Phase);
 
         store.Kill(store[3]);
@@ -126,6 +104,33 @@ public sealed class FloorTests
         store.Start(store[3]);
         store.World.RunUntil(() => store[3].Formation?.Own.Phase == FormationPhase.Joining && AreUp(store), Patience);
         Assert.True(AreAt(store, Newest));
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(7, 7)]
+    [InlineData(8, 7)]
+    public void OlderData_IsRaisedToTheOldestLevel_WithoutAPeer_AndThenWaitsADay(ushort own, ushort common)
+    {
+        using var store = Formed(Old);
+        store.Nodes.ToList().ForEach(store.Kill);
+        foreach (var node in store.Nodes)
+        {
+            var path = $"data/dc{node.Number}/formation.bin";
+            var levels = own == FeatureLevels.Initial ? MinimumFeatureLevels.Initial : new MinimumFeatureLevels(own, common, $"0.{own}.0");
+            node.Disk.Put(path, (FormationRecord.Decode(path, node.Disk.Content(path)) with { MinimumLevels = levels }).Encode());
+            node.Program = ProgramRelease.Current;
+        }
+
+        store.Start(store[3]);
+        store.World.RunUntil(() => store[3].Formation?.Own.HoldsStore == true, Patience);
+        Assert.Equal(new MinimumFeatureLevels(8, 8, "0.8.0"), FormationRecord.Decode(Record, store[3].Disk.Content(Record)).MinimumLevels);
+
+        store.Start(store[1]);
+        store.Start(store[2]);
+        store.World.RunUntil(() => AreUp(store), Patience);
+        PassTime(store, TimeSpan.FromHours(23));
+        Assert.True(AreAt(store, Old.Supported));
     }
 
     [Fact]
@@ -153,20 +158,6 @@ public sealed class FloorTests
         var failure = Assert.Throws<StoreException>(() => FormationRecord.Decode(Record, bytes));
         Assert.Equal($"{Record} has format version 9; this release reads up to 5. Start release {ProgramRelease.Current.Name} or a later one.",
             failure.Message);
-    }
-
-    /// <summary>The first release finishes a set-up that it finds unfinished, and writes zeros where it knows of nothing; another record it leaves as it
-    /// is.</summary>
-    private static byte[] AfterAStartOfTheFirstRelease(byte[] record)
-    {
-        if (record[7] == 0)
-        {
-            record[7] = 1;
-            record.AsSpan(42, 2).Clear();
-            BitConverter.TryWriteBytes(record.AsSpan(record.Length - 4), Storage.Checksums.Crc32C.Compute(record.AsSpan(0, record.Length - 4)));
-        }
-
-        return record;
     }
 
     private static VirtualStore Formed(ProgramRelease program)

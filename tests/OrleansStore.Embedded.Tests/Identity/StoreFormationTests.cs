@@ -307,7 +307,7 @@ public sealed class StoreFormationTests
             Assert.Throws<CorruptionException>(() => FormationRecord.Decode(Record, bytes.AsSpan(0, length)));
         }
 
-        Assert.Equal(bytes, FormationRecord.Decode(Record, bytes).Encode(isReadByOne: true));
+        Assert.Equal(bytes, FormationRecord.Decode(Record, bytes).Encode());
     }
 
     // Worked out apart from the code, from its drawing. It does not change.

@@ -239,7 +239,7 @@ public sealed class LinkPartsTests
         links.RunUntilAllUp();
         Assert.Equal(DatacenterCondition.DiskFull, links[2].Links.ConditionOf(Dc(1)));
         Assert.Equal(DatacenterCondition.None, links[2].Links.ConditionOf(Dc(3)));
-        Assert.Equal(PeerIdentity.CurrentFeatureLevel, links[2].Links.FeatureLevelOf(Dc(1)));
+        Assert.Equal(PeerIdentity.CurrentFeatureLevel, links.Status(2, 1).FeatureLevel);
 
         links[1].Links.ReportCondition(DatacenterCondition.MemoryFull);
         links.World.RunFor(links.Options.HeartbeatInterval + (2 * VirtualLinks.Latency));
@@ -250,20 +250,7 @@ public sealed class LinkPartsTests
         links.World.RunUntil(() => links.State(2, 1) == LinkState.Down, TimeSpan.FromSeconds(3));
         links.World.RunFor(LinkLiveness.CloseDelay + links.Options.HeartbeatInterval);
         Assert.Equal(DatacenterCondition.MemoryFull, links[2].Links.ConditionOf(Dc(1)));
-        Assert.Equal(1U, links[2].Links.FeatureLevelOf(Dc(1)));
-    }
-
-    // A datacenter of the first release closes the link at a heartbeat that it cannot read.
-    [Fact]
-    public void Condition_IsNotSent_ToAPeerOfTheFirstRelease()
-    {
-        using var links = new VirtualLinks(2, identity: number => Member(number, 2) with { FeatureLevel = (uint)number });
-        links[2].Links.ReportCondition(DatacenterCondition.DiskFull);
-        links.RunUntilAllUp();
-        links.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal(DatacenterCondition.None, links[1].Links.ConditionOf(Dc(2)));
-        Assert.Equal(1U, links[2].Links.FeatureLevelOf(Dc(1)));
-        Assert.Equal(2U, links[1].Links.FeatureLevelOf(Dc(2)));
+        Assert.Equal(1U, links.Status(2, 1).FeatureLevel);
     }
 
     [Fact]

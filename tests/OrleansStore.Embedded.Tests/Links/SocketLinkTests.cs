@@ -288,7 +288,6 @@ public sealed class SocketLinkTests
 
     [Theory]
     [InlineData("bucket count differs: dc1 has 64, dc2 has 128")]
-    [InlineData("topology epoch differs: dc1 has 1, dc2 has 9")]
     [InlineData("topology hash differs: dc1 has 000000000000feed, dc2 has 000000000000beef")]
     [InlineData("store id differs: dc1 has 00000000000000000000000000005eed, dc2 has 00000000000000000000000000000bad")]
     [InlineData("founders differs: dc1 has")]
@@ -300,10 +299,7 @@ public sealed class SocketLinkTests
         other = reason.Split(' ')[0] switch
         {
             "bucket" => other with { BucketCount = 128 },
-
-            // Later releases are told the newer topology over the link.
-            "topology" => reason.Contains("epoch", StringComparison.Ordinal) ? other with { Epoch = new Epoch(9), FeatureLevel = 2 }
-                : other with { TopologyHash = 0xBEEF },
+            "topology" => other with { TopologyHash = 0xBEEF },
             "store" => other with { StoreId = new StoreId(0xBAD) },
             "founders" => other with { Founders = [new Founder(Dc(1), 101), new Founder(Dc(2), 999)] },
             "name" => other with { Name = "dcx" },

@@ -153,16 +153,6 @@ public sealed class ListTests
         Assert.Equal([0u, 2u], answer!.Unread.Select(static bucket => bucket.Number));
     }
 
-    [Fact]
-    public void DescendingList_IsRefused_UntilTheUpgradeIsFinalized()
-    {
-        using var store = new VirtualCluster(new() { Program = new(4, 3, "0.3.0") });
-        Array.ForEach([1, 2], number => store.Upgrade(number, new ClusterSettings().Program));
-        store.AwaitReady();
-
-        Assert.Equal(ErrorCode.NotUpgraded, Assert.Throws<StoreException>(() => List(store, 1, 10, isDescending: true)).Code);
-    }
-
     private static void Fill(VirtualCluster store, string keyspace = Default)
     {
         Array.ForEach(Keys, key => KeyspaceCalls.Write(store, 1, keyspace, key, key));

@@ -1,10 +1,7 @@
 using System.Reflection;
-using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Service.Engine;
 using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Embedded.Tests.Splits;
@@ -51,21 +48,6 @@ public sealed class SilentWaitTests
 
         Assert.Equal((ErrorCode.Unavailable, true), (refusal.Code, refusal.IsTransient));
         disk.SetResult();
-    }
-
-    [Fact]
-    public void Request_WaitsForTheLevelOfItsOwnSilo()
-    {
-        using var store = new StaleRouter { FeatureFloor = FeatureLevels.Coordination };
-        var calls = 0;
-        store.Intercept = (_, _, _) =>
-        {
-            calls++;
-            return Task.FromResult(new CallResult(CallStatus.Answered, new BucketReply(0, Write: new WriteResult(WriteStatus.NotUpgraded, Revision.None))));
-        };
-
-        Assert.Equal(WriteStatus.NotUpgraded, store.Execute(Put).Result.Status);
-        Assert.InRange(calls, 2, 5);
     }
 
     [Fact]

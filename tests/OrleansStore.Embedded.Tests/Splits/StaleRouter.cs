@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
 using OrleansStore.Service;
@@ -33,10 +32,6 @@ internal sealed class StaleRouter : IBucketClient, ITopologySource, IDisposable
 
     /// <summary>Whether the next topology arrives only with <see cref="Hear"/>.</summary>
     public bool IsDeaf { get; init; }
-
-    public ushort FeatureFloor { get; init; } = FeatureLevels.Supported;
-
-    ushort IBucketClient.FeatureFloor => FeatureFloor;
 
     public Topology Current => _topologies[0];
 

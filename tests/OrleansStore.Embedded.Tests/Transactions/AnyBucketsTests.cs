@@ -1,8 +1,5 @@
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Access;
-using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Requests;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Access.GuardedStore;
@@ -137,25 +134,6 @@ public sealed class AnyBucketsTests
 
         Assert.Equal(ErrorCode.Forbidden, store.Refuse(narrow, Once(Toggle, 1)).Code);
         Assert.Equal(1, store.Execute(wide, Once(Toggle, 1)).Result.Steps[0].Number);
-    }
-
-    [Fact]
-    public void NewCombinations_WaitForTheUpgrade_AndARetryCrossesIt()
-    {
-        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = Buckets, Program = new(4, FeatureLevels.Restore, "0.3.0") });
-        store.Upgrade(1, ProgramRelease.Current);
-        store.AwaitReady();
-        var replace = new Transaction([], [Operation.DeleteRange(KeyRange.OfPrefix("{a}")), PutOf("{a}1")]);
-        Transaction[] newer = [new([], [replace.Operations[0], Operation.Increment(Key("{a}n"))]), new([Guard.Exists(Key("on"))], [], [PutOf("off")])];
-
-        var first = Send(replace, new(RequestId.ForKey("replace")));
-        Assert.All(newer, each => Assert.Equal(ErrorCode.NotUpgraded, KeyspaceCalls.Refuse(() => Send(each))));
-        store.Run(1, static (service, _) => service.FinalizeUpgradeAsync(default));
-
-        Assert.All(newer, each => Assert.Equal(WriteStatus.Applied, Send(each).Status));
-        Assert.Equal((WriteStatus.Applied, first), (first.Status, Send(replace, new(RequestId.ForKey("replace")))));
-
-        WriteResult Send(Transaction transaction, RequestIdentity id = default) => KeyspaceCalls.Commit(store, 1, "default", transaction, id);
     }
 
     private static List<WriteResult> RunRandom(ulong seed, int datacenters, int count, int buckets)

@@ -1,5 +1,4 @@
 using OrleansStore.Backup.Restores;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Status;
 
@@ -26,19 +25,5 @@ public sealed class RestoredReadPolicyTests : IDisposable
         restored.Restore(spec);
 
         Assert.True(restored[1].Uplink.Topology.FindKeyspace(Config.Name)!.Rules.ReadsLocally);
-    }
-
-    [Fact]
-    public void LocalReads_AreRefused_BeforeTheUpgrade()
-    {
-        var store = _scene.Start(datacenters: 1);
-        store.PutKeyspace(Config);
-        var spec = new RestoreSpec(store.TakeBackup());
-        var older = _scene.Start(datacenters: 1, adapt: static settings => settings with { Program = new(4, FeatureLevels.Restore, "0.3.0") });
-
-        Assert.Contains("Local reads need feature level 4", older.Refuse(spec).Message);
-        Assert.Equal(ErrorCode.NotUpgraded, Assert.Throws<StoreException>(() => older.PutKeyspace(Config)).Code);
-        older.PutKeyspace(Config with { Policy = new KeyspacePolicy { Reads = ReadPolicy.Leader } });
-        Assert.False(older[1].Uplink.Topology.FindKeyspace(Config.Name)!.Rules.ReadsLocally);
     }
 }

@@ -1,9 +1,7 @@
 using System.Text;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Restores;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Files.Names;
 using OrleansStore.Files.Records;
 using OrleansStore.Files.Requests;
 using OrleansStore.Files.Tests.Requests;
@@ -83,22 +81,6 @@ public sealed class SelectiveRestoreTests : IDisposable
         _store.Restore(_copy with { Backup = _store.TakeBackup(), Prefix = Encoding.UTF8.GetBytes(prefix) });
 
         Assert.Equal(hasLock, _store.Execute(1, new GetVersionRuleRequest("vault/"), "copy") is { IsLocked: true });
-    }
-
-    [Fact]
-    public void SettingsThatTheFourthReleaseIgnores_WaitForTheUpgrade()
-    {
-        var older = _scene.Start(datacenters: 1, adapt: static settings => settings with { Program = new(5, FeatureLevels.Trimming, "0.4.0") });
-        SetSetting(_store, BucketMarker.Lifecycle);
-
-        Assert.Equal(ErrorCode.NotUpgraded, older.Refuse(new RestoreSpec(_store.TakeBackup()) { Keyspace = "default", As = "copy" }).Code);
-        Assert.Equal(ErrorCode.NotUpgraded, Assert.Throws<StoreException>(() => SetSetting(older, BucketMarker.PublicAccessBlock)).Code);
-
-        static void SetSetting(VirtualCluster cluster, string name)
-        {
-            cluster.Put(1, "site/", []);
-            cluster.Execute(1, new UpdateFileRequest("site/", marker => FileDescription.Of(marker).WithHeader(name, "<A/>"), FileTerms.None));
-        }
     }
 
     [Fact]

@@ -3,13 +3,11 @@ using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
 using OrleansStore.Backup.Operations;
+using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Requests;
 using OrleansStore.Backup.Restores;
 using OrleansStore.Backup.Schedules;
-using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
-using OrleansStore.Service.Requests;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Files.Tests.Restores;
@@ -29,7 +27,7 @@ public sealed class TargetLockTests : IDisposable
     [Fact]
     public void SlowBackupToAnotherTarget_DelaysNoSchedule_AndShowsItsOwnInstant()
     {
-        Start(ProgramRelease.Current);
+        Start();
         var (slow, expected) = (BeginSlowBackup(), _store.List());
         _store.Execute(1, new SetScheduleRequest("main", new BackupSchedule(Every, Retention.Parse("24h"))));
 
@@ -48,7 +46,7 @@ public sealed class TargetLockTests : IDisposable
     [Theory, InlineData("far", "elsewhere"), InlineData("other", "far")]
     public void PlaceWithAnotherPathOrName_GetsOneBackupAtATime(string name, string location)
     {
-        Start(ProgramRelease.Current);
+        Start();
         var same = new MemoryBackupTarget { Objects = _far.Objects, Location = location };
         _store.Configure(2, settings => settings with { Backup = OptionsOf((name, same)) });
         _store.Restart(2);
@@ -56,30 +54,34 @@ public sealed class TargetLockTests : IDisposable
         AssertWaitsFor(BeginSlowBackup(), name);
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public void BackupThatBeginsBeforeLevel8_HoldsTheLockOfRelease07_ForAllTargets(bool upgrades)
+    // A server of release 0.8 holds it if its backup began before that upgrade was finalized.
+    [Fact]
+    public void Backup_WaitsForTheLockThatAllTargetsShared()
     {
-        Start(ProgramRelease.Current with { Supported = FeatureLevels.Contention });
-        _store.Upgrade(1, ProgramRelease.Current);
-        _store.Upgrade(2, ProgramRelease.Current);
-        var slow = BeginSlowBackup();
-        if (upgrades)
-        {
-            _store.Upgrade(3, ProgramRelease.Current);
-            _store.AwaitReady();
-            _store.Execute(1, new FinalizeUpgradeRequest());
-            _store.RunUntil(() => _store.RouterOf(2).Environment.Client.FeatureFloor == FeatureLevels.Supported);
-        }
+        Start();
+        var (service, isHeld) = (_store.RouterOf(1), false);
+        var holder = _store.Begin(
+            1, () => RunnerLock.TryRunAsync(service.Service, service.Time, new SplitMix64(1), RunnerLock.Name, Every, HoldAsync, default));
+        _store.RunUntil(() => isHeld);
 
-        AssertWaitsFor(slow, "main");
+        var backup = _store.Execute(2, new CreateBackupRequest("main"));
+        _store.World.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Equal(("waiting", false), (_store.StepOf(2), holder.IsCompleted));
+        Assert.NotNull(_store.Await(backup, through: 2).Backup);
+
+        Task HoldAsync(RunnerLock held, CancellationToken cancellationToken)
+        {
+            isHeld = true;
+            return _store.World.Delay(TimeSpan.FromSeconds(10));
+        }
     }
 
     private static BackupOptions OptionsOf(params (string Name, IBackupTarget Target)[] targets) =>
         new() { Targets = targets.ToDictionary(static each => each.Name, static each => each.Target) };
 
-    private void Start(ProgramRelease program)
+    private void Start()
     {
-        _store = _scene.Start(buckets: 16, adapt: settings => settings with { Program = program, Backup = OptionsOf(("main", _scene.Target), ("far", _far)) });
+        _store = _scene.Start(buckets: 16, adapt: settings => settings with { Backup = OptionsOf(("main", _scene.Target), ("far", _far)) });
         _store.Fill(60);
     }
 

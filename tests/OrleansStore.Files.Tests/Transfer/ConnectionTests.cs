@@ -1,4 +1,3 @@
-using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Peers;
@@ -9,22 +8,6 @@ namespace OrleansStore.Files.Tests.Transfer;
 [Trait("Category", "Simulation")]
 public sealed class ConnectionTests
 {
-    [Fact]
-    public void OlderRelease_IsNotDialledForBlocks()
-    {
-        using var cluster = new VirtualCluster(new ClusterSettings { BucketCount = 1 }, starts: false);
-        cluster.Start(1);
-        cluster.Start(2);
-        cluster.Start(3, own => own with { Program = new ProgramRelease(3, 2, "0.2") });
-        cluster.AwaitReady();
-
-        cluster.Run(1, async () => await cluster[1].Files.Runtime.Disks.ConnectAsync(CancellationToken.None));
-        cluster.World.RunFor(TimeSpan.FromSeconds(2));
-
-        Assert.Equal([IdOf(1), IdOf(2)], cluster.TransfersOf(1).Directory.Reports.Select(static disk => disk.Datacenter).Order());
-        Assert.Empty(cluster.TransfersOf(3).Directory.Reports);
-    }
-
     [Fact]
     public void HelloOfAnotherSession_IsRefused_AndLeavesTheLinkUp()
     {

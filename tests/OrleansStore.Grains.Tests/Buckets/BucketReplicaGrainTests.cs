@@ -31,7 +31,6 @@ public sealed class BucketReplicaGrainTests(SharedClusters shared)
             return ForwardedReplyCodec.Decode(reply).Result.Reply.Read?.Record?.Value.Span.SequenceEqual("1"u8) == true;
         });
         Assert.Null(await grain.ExecuteAsync([1, 2, 3]));
-        Assert.True(clusters.Service<BucketGrains>(0).CanExecute);
     }
 
     [Fact]

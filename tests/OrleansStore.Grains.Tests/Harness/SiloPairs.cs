@@ -48,7 +48,7 @@ public sealed class SiloPairs : IAsyncDisposable
         await Task.WhenAll(All().Select(each => pairs.StartSiloAsync(each.Datacenter, each.Silo)));
         await pairs.ReadyAsync();
 
-        // A new store is ready a moment before its buckets accept the requests of later levels, such as locks.
+        // A new store is ready a moment before it has the newest level.
         var newest = (await pairs.Engine(0, 0).Store.GetVersionAsync()).NewestLevel;
         await Until.TrueAsync(
             "all silos use the newest feature level",

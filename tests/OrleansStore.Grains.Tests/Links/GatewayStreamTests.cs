@@ -74,14 +74,11 @@ public sealed class GatewayStreamTests
         Assert.True(schedule.IsDue(10));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Batches_AreSentOneWay_OnlyToAPeerThatAcceptsThat(bool accepts)
+    [Fact]
+    public async Task Batches_AreSentOneWay_AfterTheFirst()
     {
         var carrier = new RecordingCarrier();
         await using var stream = new GatewayStream(Id, "dc1", carrier, new GatewayStreams { Time = new FakeTimeProvider() });
-        await stream.ReceiveAsync(Batch(0, [1]) with { AcceptsOneWayCalls = accepts });
         await stream.OpenAsync(CancellationToken.None);
 
         List<bool> oneWay = [];
@@ -91,7 +88,7 @@ public sealed class GatewayStreamTests
             oneWay.Add(await carrier.Calls.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
         }
 
-        Assert.Equal([false, accepts, accepts], oneWay);
+        Assert.Equal([false, true, true], oneWay);
     }
 
     [Fact]

@@ -95,14 +95,6 @@ public sealed class MissedWritesTests
         Assert.Empty(_missed.Buckets);
     }
 
-    [Fact]
-    public void OlderReleases_AreNotWaitedFor()
-    {
-        var older = new PositionAnswer(null, IsOlderRelease: true);
-        Assert.True(_missed.TryCompare(Report(5, 5), new Dictionary<DatacenterId, PositionAnswer> { [Id(2)] = older, [Id(3)] = older }));
-        Assert.Empty(_missed.Buckets);
-    }
-
     // The last that the replica here was told is that it votes.
     [Fact]
     public void ABucketThatHasMovedAway_IsNotWaitedFor()

@@ -53,14 +53,11 @@ public sealed class ActorCallTests
         Assert.Equal((ActorCalls.MaxInFlight + 1, 2), (_actors.Calls.Count, CountBatched(lone)));
     });
 
-    [Theory]
-    [InlineData(false, 1)]
-    [InlineData(true, 8)]
-    public void Request_IsBatched_ForAnOlderSilo_OrALongTimeout(bool canExecute, int seconds) => _time.Run(async () =>
+    [Fact]
+    public void Request_IsBatched_IfItHasALongTimeout() => _time.Run(async () =>
     {
-        _actors.CanExecute = canExecute;
         var lone = await LoneSilo.StartAsync(_time, gate: _actors);
-        _ = CallAsync(lone, seconds);
+        _ = CallAsync(lone, 8);
         Assert.Equal((0, 1), (_actors.Calls.Count, CountBatched(lone)));
     });
 
@@ -129,8 +126,6 @@ public sealed class ActorCallTests
         public List<TaskCompletionSource<byte[]?>> Calls { get; } = [];
 
         public List<BucketId> Dismissed { get; } = [];
-
-        public bool CanExecute { get; set; } = true;
 
         public int Count => 0;
 

@@ -65,32 +65,6 @@ public sealed class FateTests
         Assert.Equal(expected, fixture.WriteStatusOf(fixture.KeyWith(1)));
     }
 
-    [Theory]
-    [InlineData(true, 5, "NotUpgraded NotUpgraded Applied", WriteStatus.Applied)]
-    [InlineData(false, 5, "NotUpgraded Applied", WriteStatus.NotUpgraded)]
-    [InlineData(true, 1, "NotUpgraded", WriteStatus.NotUpgraded)]
-    [InlineData(true, 60, "NotUpgraded", WriteStatus.NotUpgraded)]
-    [InlineData(true, 4, "Lost NotUpgraded", WriteStatus.OutcomeUnknown)]
-    public void Write_WaitsBriefly_ForALevelThatIsFinal(bool isFinal, double seconds, string ends, WriteStatus expected)
-    {
-        using var fixture = new RouterFixture { IsUpgradeFinal = isFinal };
-        Script(fixture, ends);
-        var started = fixture.Client.Now;
-
-        Assert.Equal(expected, fixture.WriteStatusOf(fixture.KeyWith(1), seconds));
-        Assert.InRange((fixture.Client.Now - started).TotalSeconds, 0, 4);
-    }
-
-    [Fact]
-    public void Write_StaysWithTheLeader_WhileItWaitsForALevel()
-    {
-        using var fixture = new RouterFixture { IsUpgradeFinal = true };
-        Script(fixture, "NotUpgraded NotUpgraded Applied");
-
-        Assert.Equal(WriteStatus.Applied, fixture.WriteStatusOf(fixture.KeyWith(1)));
-        Assert.Equal("1 1 1", fixture.Route());
-    }
-
     // Deleting is how a full store is emptied: room returns soon.
     [Theory]
     [InlineData("DiskFull DiskFull DiskFull Applied", WriteStatus.Applied)]

@@ -46,8 +46,6 @@ internal sealed class RouterFixture : IStoreStatusSource, IDisposable
 
     public string? NotReadyReason { get; set; }
 
-    public bool IsUpgradeFinal { get; init; }
-
     public Func<BucketId, LocalReplicaStatus?> Replica { get; set; } = _ => null;
 
     public ImmutableArray<LinkStatus> Links() => [new LinkStatus(new DatacenterId(2), LinkState.Down, "reset")];

@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Tests.Routing;
@@ -7,8 +6,6 @@ namespace OrleansStore.Service.Tests.Routing;
 /// <summary>Replicas that answer as a test says.</summary>
 internal sealed class ScriptedClient(VirtualTime time, int local) : IBucketClient
 {
-    public ushort FeatureFloor { get; set; } = FeatureLevels.Supported;
-
     /// <summary>Everything that was sent.</summary>
     public List<SentCopy> Copies { get; } = [];
 

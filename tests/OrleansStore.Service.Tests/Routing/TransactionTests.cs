@@ -128,27 +128,6 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
-    public void Transaction_GoesFromBucketToBucketAndWaits_WhenOthersWereTwiceInTheWay()
-    {
-        _fixture.Client.FeatureFloor = FeatureLevels.Hardening;
-        var refused = 0;
-        _intercept = (copy, command) =>
-        {
-            if (command is PrepareCommand { Part: var part } && copy.Bucket == BucketOf(_keys[0]) && refused < 2)
-            {
-                refused++;
-                return Answer(Apply(copy.Bucket, new ResolveCommand(_fixture.Time.Wall, part.Id, PartVerdict.Settle)));
-            }
-
-            return null;
-        };
-        Assert.Equal(WriteStatus.Applied, Write(new Transaction([], [Put(2, "c"), Put(0, "a"), Put(1, "b")])).Result.Status);
-        var prepares = _fixture.Copies.Where(static copy => copy.Request is PartRequest { Command: PrepareCommand }).ToArray();
-        Assert.Equal([false, false, false, false, false, false, true, true, true], prepares.Select(static copy => ((PartRequest)copy.Request).Waits));
-        Assert.Equal(_keys.Select(BucketOf), prepares[6..].Select(static copy => copy.Bucket));
-    }
-
-    [Fact]
     public void Bucket_ThatIsAheadOfAllClocks_TakesPart()
     {
         _lead = TimeSpan.FromHours(1);

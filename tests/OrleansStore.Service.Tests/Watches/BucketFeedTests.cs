@@ -45,7 +45,7 @@ public sealed class BucketFeedTests
 
     private static Watch Attach(BucketFeed feed, KeyRange range)
     {
-        var watch = new Watch(range, new StoreId(1), [new FeedStart(feed)], static child => new BucketFeed(child)) { UsesTimedTokens = static () => true };
+        var watch = new Watch(range, new StoreId(1), [new FeedStart(feed)], static child => new BucketFeed(child));
         feed.Attach(watch.Cursors[0]);
         return watch;
     }

@@ -15,7 +15,7 @@ public sealed class FanOutTests
         var feed = new BucketFeed(new BucketId(0));
         _fanOut = new FanOut(_time);
         _watches = [.. Enumerable.Range(0, 20 * FanOut.Step).Select(_ =>
-            new Watch(new KeyRange(NamespaceId.Default), new StoreId(1), [new(feed)], static child => new(child)) { UsesTimedTokens = () => true })];
+            new Watch(new KeyRange(NamespaceId.Default), new StoreId(1), [new(feed)], static child => new(child)))];
     }
 
     [Fact]

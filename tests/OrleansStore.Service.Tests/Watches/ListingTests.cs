@@ -46,10 +46,7 @@ public sealed class ListingTests
     }
 
     private static Watch CreateWatch() =>
-        new(new KeyRange(NamespaceId.Default), new StoreId(1), [new(new BucketFeed(new BucketId(0)))], static child => new(child))
-        {
-            UsesTimedTokens = static () => true,
-        };
+        new(new KeyRange(NamespaceId.Default), new StoreId(1), [new(new BucketFeed(new BucketId(0)))], static child => new(child));
 
     private sealed class LaggingBuckets : IWatchedBuckets
     {
@@ -70,8 +67,6 @@ public sealed class ListingTests
         public int MaxWatches => 1;
 
         public long MaxEventBytes => 1 << 20;
-
-        public bool UsesTimedTokens => true;
 
         public bool IsDeleted(BucketId bucket) => false;
 

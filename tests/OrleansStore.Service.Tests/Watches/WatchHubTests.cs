@@ -72,8 +72,6 @@ public sealed class WatchHubTests
             _waiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
-        public bool UsesTimedTokens => true;
-
         public bool IsDeleted(BucketId bucket) => false;
 
         public bool IsNear(BucketId bucket) => true;

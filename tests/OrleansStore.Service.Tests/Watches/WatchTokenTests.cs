@@ -19,7 +19,7 @@ public sealed class WatchTokenTests
         for (var round = 0; round < 500; round++)
         {
             var positions = Draw(1 + random.Next(70), () => random.Next(3) == 0 ? random.NextUInt64() >> (1 + random.Next(63)) : 0);
-            var (first, time) = ((uint)random.Next(10), round % 2 == 0 ? Time : (WallTime?)null);
+            var (first, time) = ((uint)random.Next(10), Time);
             var point = WatchToken.Decode(WatchToken.Encode(Store, new BucketId(first), positions, time), Store);
             Assert.Equal(positions, Plan(point, Buckets(first, positions.Length)));
             Assert.Equal(time, point.Time);
@@ -31,10 +31,13 @@ public sealed class WatchTokenTests
     }
 
     [Fact]
-    public void TokenWithoutTime_HasTheBytesThatOlderReleasesRead() =>
-        Assert.Equal(
-            "ASoAAAAAAAAAAAAAAAAAAAADBAUAAdgEE2B9ig",
-            WatchToken.Encode(Store, new BucketId(3), [new Revision(5), Revision.None, Revision.None, new Revision(600)], time: null));
+    public void TokenOfTheFirstVersion_IsRead()
+    {
+        var point = WatchToken.Decode("ASoAAAAAAAAAAAAAAAAAAAADBAUAAdgEE2B9ig", Store);
+
+        Assert.Equal([new Revision(5), Revision.None, Revision.None, new Revision(600)], Plan(point, Buckets(3, 4))!);
+        Assert.Null(point.Time);
+    }
 
     [Fact]
     public void Token_IsShort_WhenMostBucketsWereNeverUsed() =>

@@ -21,7 +21,7 @@ internal static class FeatureDraw
         (Sizes, Sizes),
         (WrongClocks | ShortRetention, WrongClocks | ShortRetention),
 
-        // The first release has only plain reads and writes, and fixed members.
+        // Its restarts run beside the basic clients only.
         (Upgrades, SimFeatures.Files | SimFeatures.Backup | Encryption | Access | SimFeatures.Http | Policies | Tenants | Abandonment
             | Splits | LocalReads | Locks | Leases | Transactions | Sessions | Bulk | Silos | SimFeatures.Datacenters | Maintenance | SmallDisks),
 

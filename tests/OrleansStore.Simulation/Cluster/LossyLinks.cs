@@ -48,7 +48,5 @@ internal sealed class LossyLinks(SimCluster cluster, SimDatacenter owner, IPeerL
 
     public DatacenterCondition ConditionOf(DatacenterId peer) => inner.ConditionOf(peer);
 
-    public uint FeatureLevelOf(DatacenterId peer) => inner.FeatureLevelOf(peer);
-
     public IReadOnlyList<LinkStatus> Status() => inner.Status();
 }

@@ -85,12 +85,7 @@ internal sealed class SimClient(SimCluster cluster, SimPace pace, int number) : 
             }
 
             var timeout = TimeSpan.FromMilliseconds(500 + Next(4_000));
-            if (Cluster.Faults.ReleasesDiffer)
-            {
-                // The first release has only these requests.
-                await ReadOrWriteAsync(store, timeout);
-            }
-            else if (Next(ExpiringOneIn) == 0)
+            if (Next(ExpiringOneIn) == 0)
             {
                 await PutExpiringAsync(store, timeout);
             }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing;
 using OrleansStore.Simulation.Cluster;
@@ -98,7 +97,7 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
     /// <summary>A linearizable list must show every number that any client received before it began.</summary>
     private async Task ListLatestAsync(StoreRouter store, TimeSpan timeout)
     {
-        var isDescending = World.Time.Milliseconds % 2 == 0 && store.DefaultKeyspace.Environment.Client.FeatureFloor >= FeatureLevels.Hardening;
+        var isDescending = World.Time.Milliseconds % 2 == 0;
         var (begun, scan) = (World.Time, new ScanRequest(NamespaceId.Default, "{seen-"u8.ToArray()) { IsDescending = isDescending });
         var call = store.ScanAsync(scan, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
         if (await IsAnsweredAsync(call, timeout) && await call is { Status: ReadStatus.Found, Next: null } reply && !Cluster.Faults.DriftIsBeyondBound)

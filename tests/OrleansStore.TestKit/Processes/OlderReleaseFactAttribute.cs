@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using OrleansStore.Storage.Testing.Postgres;
 
 namespace OrleansStore.TestKit.Processes;
 
@@ -7,17 +7,12 @@ public sealed class OlderReleaseFactAttribute : FactAttribute
 {
     private const string Variable = "ORLEANSSTORE_OLDER_SILO";
 
-    /// <param name="before">The first release that is too new for the test; null if any will do.</param>
-    public OlderReleaseFactAttribute(string? before = null)
+    public OlderReleaseFactAttribute(bool needsPostgres = false)
     {
-        Skip = LinuxFactAttribute.SkipReason;
+        Skip = LinuxFactAttribute.SkipReason ?? (needsPostgres ? PostgresBinaries.Absence : null);
         if (!File.Exists(Program))
         {
             Skip = $"No program of an earlier release; set {Variable} to the path of its OrleansStore.Silo.dll, as `dotnet publish silo` makes it.";
-        }
-        else if (before is not null && Version.Parse(FileVersionInfo.GetVersionInfo(Path.GetFullPath(Program)).FileVersion!) >= Version.Parse(before))
-        {
-            Skip = $"{Variable} must name a release before {before}.";
         }
     }
 

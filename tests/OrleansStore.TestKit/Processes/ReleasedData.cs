@@ -4,7 +4,7 @@ using System.IO.Compression;
 namespace OrleansStore.TestKit.Processes;
 
 /// <summary>
-/// Data that earlier releases wrote. The repository has one store of each format. The large and the encrypted ones are in the folder that
+/// Data that earlier releases wrote. The repository has one store of each format. The large ones are in the folder that
 /// ORLEANSSTORE_RELEASES names, else in ../shared/releases beside the repository.
 /// </summary>
 internal static class ReleasedData

@@ -1,6 +1,6 @@
 namespace OrleansStore.TestKit.Processes;
 
-/// <summary>A test that needs the large or encrypted data of earlier releases, which the repository does not hold.</summary>
+/// <summary>A test that needs the large data of earlier releases, which the repository does not hold.</summary>
 public sealed class ReleasedDataFactAttribute : FactAttribute
 {
     public ReleasedDataFactAttribute(params string[] programs)
@@ -9,7 +9,7 @@ public sealed class ReleasedDataFactAttribute : FactAttribute
         Skip = new ProgramFactAttribute(programs).Skip;
         if (!Directory.Exists(ReleasedData.OutsideFolder))
         {
-            Skip = $"No large or encrypted data of earlier releases in {ReleasedData.OutsideFolder}; set ORLEANSSTORE_RELEASES to their folder.";
+            Skip = $"No large data of earlier releases in {ReleasedData.OutsideFolder}; set ORLEANSSTORE_RELEASES to their folder.";
         }
     }
 

@@ -14,13 +14,10 @@ internal sealed class SettingsProposer(RaftCore core, AppliedState applied, Repl
     private (Term Term, Epoch Epoch) _proposedPolicy;
 
     /// <inheritdoc cref="BucketReplica.FeatureFloor"/>
-    public ushort FeatureFloor { get; set; } = FeatureLevels.Initial;
+    public ushort FeatureFloor { get; set; } = FeatureLevels.Oldest;
 
     /// <inheritdoc cref="BucketReplica.Policy"/>
     public BucketPolicy Policy { get; set; }
-
-    /// <inheritdoc cref="BucketReplica.LevelOfProposals"/>
-    public ushort LevelOfProposals => Math.Max(FeatureFloor, applied.State.FeatureLevel);
 
     /// <summary>Whether an upgrade must be proposed even without another command.</summary>
     /// <remarks>
@@ -38,7 +35,7 @@ internal sealed class SettingsProposer(RaftCore core, AppliedState applied, Repl
     /// <summary>Inserts the missing settings before the commands of this turn. The upgrade comes first, because the policy may need it.</summary>
     public void InsertMissing()
     {
-        if (proposals.UnproposedCount > 0 && IsPolicyMissing && LevelOfProposals >= FeatureLevels.Coordination)
+        if (proposals.UnproposedCount > 0 && IsPolicyMissing)
         {
             _proposedPolicy = (core.Term, Policy.Epoch);
             proposals.InsertOwnFirst(Policy.ToCommand(clock.ReadBucketTime()));

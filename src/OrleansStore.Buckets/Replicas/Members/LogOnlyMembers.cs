@@ -87,9 +87,9 @@ internal sealed class LogOnlyMembers(
 
     /// <summary>Lists a future member as unfilled, because it may have been a member before and dropped its records when it left.</summary>
     /// <returns>Whether it can be added now.</returns>
-    public bool TryExpect(ReplicaId newcomer, ushort levelOfProposals)
+    public bool TryExpect(ReplicaId newcomer)
     {
-        if (levelOfProposals < FeatureLevels.Coordination || Listed.Contains(newcomer))
+        if (Listed.Contains(newcomer))
         {
             return true;
         }

@@ -11,8 +11,8 @@ namespace OrleansStore.Buckets.Replicas.Requests;
 /// <summary>Handles the requests that prepare, commit, abort or query this bucket's part of a cross-bucket transaction, on the leader.</summary>
 internal sealed class VoteHandler(
     RaftCore core, AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, LeaderTenure tenure,
-    SettingsProposer settings, AcknowledgementQueue acknowledgements, ReplyMemory memory, Responder responder, HistoryTrimmer history, DeadlockRule deadlocks,
-    KeyTurns turns, TimeSpan tickInterval)
+    AcknowledgementQueue acknowledgements, ReplyMemory memory, Responder responder, HistoryTrimmer history, DeadlockRule deadlocks, KeyTurns turns,
+    TimeSpan tickInterval)
 {
     // How long a new leader waits for prepare requests before it votes no on an unknown part. Without this delay, a transaction that wakes buckets would fail,
     // and would fail again once they slept.
@@ -46,17 +46,14 @@ internal sealed class VoteHandler(
             // The prepare request is queued here, so its sender is still active.
             Reply(token, request, new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)));
         }
-        else if (request.Command is not ResolveCommand resolve || settings.LevelOfProposals < FeatureLevels.Coordination)
-        {
-            Reply(token, request, new Vote(VoteStatus.None, new WriteResult(WriteStatus.NotUpgraded, Revision.None)));
-        }
-        else if (resolve.Verdict == PartVerdict.Settle && MayPrepareStillArrive())
+        else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle } && MayPrepareStillArrive())
         {
             _isWaitingForGrace = true;
             blocked.Add(token, request);
         }
         else
         {
+            var resolve = (ResolveCommand)request.Command;
             proposals.Add(token, request, new ResolveCommand(clock.ReadBucketTime(), resolve.Id, resolve.Verdict, resolve.Finished));
             if (resolve.Verdict is PartVerdict.Commit or PartVerdict.Abort)
             {
@@ -180,12 +177,7 @@ internal sealed class VoteHandler(
 
     private void Wait(ulong token, PartRequest request, TransactionPart part)
     {
-        if (settings.LevelOfProposals < FeatureLevels.Contention)
-        {
-            // Below this level, a router that waits visits the buckets in ascending order, which prevents deadlock.
-            blocked.Add(token, request);
-        }
-        else if (deadlocks.MustGiveWay(request, part))
+        if (deadlocks.MustGiveWay(request, part))
         {
             GiveWay(token, request);
         }

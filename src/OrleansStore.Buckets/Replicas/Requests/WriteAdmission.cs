@@ -1,7 +1,5 @@
-using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
-using OrleansStore.Buckets.Replicas.Leader;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Members;
 using OrleansStore.Buckets.Replicas.Tables;
@@ -11,8 +9,8 @@ using OrleansStore.Buckets.StateMachine.Deduplication;
 
 namespace OrleansStore.Buckets.Replicas.Requests;
 
-/// <summary>Finds the reasons for which a leader refuses a transaction before proposing it: capacity, quotas, restores and feature levels.</summary>
-internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions conditions, SettingsProposer settings, Leadership leadership, FlushBarrier flushes)
+/// <summary>Finds the reasons for which a leader refuses a transaction before proposing it: capacity, quotas, restores and the size of ranges.</summary>
+internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions conditions, Leadership leadership, FlushBarrier flushes)
 {
     private BucketState State => applied.State;
 
@@ -40,10 +38,10 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
         && transaction.BranchOf(succeeded: State.FindRejection(transaction) is null).Any(DeletesUserData) && !leadership.ExpectsSuccessor()
         && conditions.CanFreeEnoughSpace();
 
-    /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
+    /// <summary>Returns the reason that a restore or the ranges of a transaction keep it from being proposed, or null if it can be.</summary>
     public WriteStatus? FindObstacle(Transaction transaction) =>
         State.IsClosedFor(transaction) ? WriteStatus.Unavailable
-        : transaction.NeedsCoordination || RestoreStep.IsStep(transaction) ? FindUnsupported(transaction, LevelOf(transaction))
+        : transaction.NeedsCoordination || RestoreStep.IsStep(transaction) ? FindTooLargeRange(transaction)
         : null;
 
     /// <summary>Returns the reason the bucket cannot vote on its part of a cross-bucket transaction, or null if it can.</summary>
@@ -57,7 +55,7 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
 
         // A retry of a request that has committed, or may commit, must learn that outcome instead of failing on the quota.
         return FindFlushShortage(part.Transaction)
-            ?? FindUnsupported(part.Transaction, part.NeedsLevel4 ? FeatureLevels.Trimming : LevelOf(part.Transaction))
+            ?? FindTooLargeRange(part.Transaction)
             ?? (ExceedsQuota(request, part.Transaction) && !State.Knows(part) ? WriteStatus.QuotaExceeded : null);
     }
 
@@ -67,9 +65,6 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     // A leased record of a front is part of its lease, such as the description of a Consul session.
     private static bool CountsForQuota(Operation operation) =>
         operation.Key.Namespace != NamespaceId.System && !(operation.Key.Namespace == NamespaceId.Fronts && operation.Owner is not null);
-
-    private static ushort LevelOf(Transaction transaction) =>
-        transaction.UsesRanges ? FeatureLevels.Trimming : TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
 
     private bool DeletesUserData(Operation step) => step.IsDeletion && (step.Key.Namespace == NamespaceId.Default || step.Key.Namespace.HoldsFiles)
         && (step.Kind == OperationKind.DeleteRange ? State.Records.Range(step.Keys).Any()
@@ -92,10 +87,8 @@ internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions con
     // The caller repeats a throttled write, and then reaches the successor.
     private WriteStatus ThrottleIfHandingOver(WriteStatus shortage) => leadership.ExpectsSuccessor() ? WriteStatus.Throttled : shortage;
 
-    // This checks the store-wide floor, not just this bucket's level, because the other participants of a transaction must also support the protocol.
-    private WriteStatus? FindUnsupported(Transaction transaction, ushort level) =>
-        settings.LevelOfProposals < level ? WriteStatus.NotUpgraded
-        : State.HasTooLargeRange(transaction) || RangeMemory.Exceeds(State, transaction, conditions.MaxRangeBytes)
-            || RangeMemory.KeepsTooMuch(State, transaction) ? WriteStatus.RangeTooLarge
-        : null;
+    private WriteStatus? FindTooLargeRange(Transaction transaction) =>
+        State.HasTooLargeRange(transaction) || RangeMemory.Exceeds(State, transaction, conditions.MaxRangeBytes) || RangeMemory.KeepsTooMuch(State, transaction)
+            ? WriteStatus.RangeTooLarge
+            : null;
 }

@@ -6,7 +6,7 @@ using OrleansStore.Buckets.Steps;
 namespace OrleansStore.Buckets.Replicas.Tables;
 
 /// <summary>Finds the transactions that delete, sort or return more records from tables than a share of the leader's memory.</summary>
-/// <remarks>It bounds how long one entry stalls its bucket, and protects replicas of release 0.4, which load those records. It precedes the proposal.</remarks>
+/// <remarks>It bounds how long one entry stalls its bucket. It precedes the proposal.</remarks>
 internal static class RangeMemory
 {
     // The pending change, the event, its tombstone and the hidden key.

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity.Formation;
@@ -102,7 +101,6 @@ internal sealed class Bootstrapper(
             _ => FormationPhase.Promised,
         };
         var holdsStore = phase != FormationPhase.Promised;
-        var levels = state.Record.MinimumLevels;
         return state.Record with
         {
             Phase = phase,
@@ -112,9 +110,7 @@ internal sealed class Bootstrapper(
 
             // No older release has ever used this data, so there is no rollback period to wait for.
             Upgrade = holdsStore ? ScheduledUpgrade.WithoutWait(program.Supported, time.GetUtcNow()) : ScheduledUpgrade.None,
-
-            // A store has an access mode only at this level, and an older release must not open the folder at any time.
-            MinimumLevels = state.Topology.AccessMode == AccessMode.Off ? levels : levels.Raise(FeatureLevels.Restore, FeatureLevels.Restore, program),
+            MinimumLevels = state.Record.MinimumLevels.RaiseToOldest(),
         };
     }
 }

@@ -19,16 +19,23 @@ internal sealed class FeatureLevelUpgrader(
     public bool IsEncrypted { get; init; }
 
     /// <inheritdoc cref="IHelloExchange.Release"/>
-    public PeerRelease? Release => program.LinkLevel < PeerIdentity.ReleaseLevel
-        ? null
-        : new PeerRelease(SupportedLevel, state.Record.MinimumLevels.Own, state.Record.MinimumLevels.Store, _dueLevel, program.Name)
-        {
-            IsEncrypted = IsEncrypted,
-        };
+    public PeerRelease Release =>
+        new(SupportedLevel, state.Record.MinimumLevels.Own, state.Record.MinimumLevels.Store, _dueLevel, program.Name) { IsEncrypted = IsEncrypted };
 
     public string? DescribePending() => state.Own.HoldsStore ? VersionReport.DescribePending(state.Record, program, time.GetUtcNow()) : null;
 
     public StoreVersion DescribeVersion() => VersionReport.Create(state.Record, program, SupportedLevel, peers.FindRelease, time.GetUtcNow());
+
+    /// <summary>Raises older data to the oldest supported level. Peers of release 0.8 adopt it, as if an operator had finalized.</summary>
+    public async ValueTask RaiseOlderDataAsync()
+    {
+        var before = state.Record;
+        if (before.Phase != FormationPhase.Empty && before.MinimumLevels.RaiseToOldest() is var levels && levels != before.MinimumLevels)
+        {
+            await state.SaveAsync(before with { MinimumLevels = levels, Upgrade = ScheduledUpgrade.None });
+            logger.LogUpgraded(LogLevel.Information, state.Own.Name, levels.Own, levels.NeededRelease);
+        }
+    }
 
     /// <summary>Makes the next step skip the rollback period.</summary>
     public void RequestUpgrade() => _isUpgradeRequested = true;
@@ -38,7 +45,7 @@ internal sealed class FeatureLevelUpgrader(
     {
         var isRequested = _isUpgradeRequested;
         _isUpgradeRequested = false;
-        if (history.IsSilent || program.LinkLevel < PeerIdentity.ReleaseLevel)
+        if (history.IsSilent)
         {
             return false;
         }

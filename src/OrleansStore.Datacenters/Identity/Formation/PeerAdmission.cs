@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity.Formation;
@@ -11,26 +10,21 @@ internal sealed class PeerAdmission(FormationState state, LocalHistory history, 
     /// <summary>Returns the reason why a peer must not connect; null if it may.</summary>
     public string? FindRefusal(PeerIdentity peer)
     {
+        if (peer.FeatureLevel < ProgramRelease.Oldest.LinkLevel)
+        {
+            return $"{peer.Name} runs release 0.{Math.Max(1, peer.FeatureLevel - 1)}, but {state.Own.Name} needs peers of release " +
+                $"{ProgramRelease.Oldest.Name} or later; {program.UpgradeProcedure}";
+        }
+
         if (state.Incarnations.FindRetired(peer) is { } current)
         {
             return $"incarnation differs: {peer.Name} connected as incarnation {peer.Incarnation}, which was replaced by {current}; " +
                 RejoinAdvice;
         }
 
-        if (peer.FeatureLevel < PeerIdentity.HistoryLevel && history.Current?.MarkerOf(peer.Datacenter, peer.Incarnation) == HistoryMark.Unreachable)
-        {
-            // Later releases receive this in the history report and handle it themselves.
-            return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; {RejoinAdvice}";
-        }
-
         if (state.Topology.FindSilo(peer.Datacenter) is { State: SiloState.Lost })
         {
             return RemovalNotice.ForLost(peer.Name);
-        }
-
-        if (FindReleaseRefusal(peer) is { } tooOld)
-        {
-            return tooOld;
         }
 
         // A second process that was started by mistake with another folder must not retire a live member. A dead member's link soon times out.
@@ -47,18 +41,6 @@ internal sealed class PeerAdmission(FormationState state, LocalHistory history, 
         history.IsSilent ? $"{state.Own.Name} is silent: {state.WaitsFor}"
         : hasSpoken ? null
         : FindFeatureLevelObstacle(peer) ?? FindHistoryObstacle(peer);
-
-    /// <summary>Refuses an early release, which does not know feature levels, once the data needs a later one.</summary>
-    private string? FindReleaseRefusal(PeerIdentity peer)
-    {
-        // A new datacenter has no minimum level yet that would keep an old program away from the store's data, whereas a member has reported its own.
-        var levels = state.Record.MinimumLevels;
-        var needed = peer.Phase == FormationPhase.Member ? levels.Store : levels.Own;
-        return peer.FeatureLevel < PeerIdentity.ReleaseLevel && needed > FeatureLevels.Initial
-            ? $"the release of {peer.Name} is too old: the data of the store needs feature level {needed}; " +
-                $"start {peer.Name} with release {levels.NeededRelease} or a later one"
-            : null;
-    }
 
     /// <summary>
     /// Describes the settings with which an empty folder could join a peer's store. Returns an empty string if that is unnecessary or no settings would work.
@@ -90,11 +72,6 @@ internal sealed class PeerAdmission(FormationState state, LocalHistory history, 
     /// <summary>Holds back payloads while one side may not support the other's data.</summary>
     private string? FindFeatureLevelObstacle(PeerIdentity peer)
     {
-        if (program.LinkLevel < PeerIdentity.ReleaseLevel || peer.FeatureLevel < PeerIdentity.ReleaseLevel)
-        {
-            return null;
-        }
-
         var levels = state.Record.MinimumLevels;
         return !peers.Releases.TryGetValue(peer.Datacenter, out var reported) ? $"{peer.Name} has not reported its release yet"
             : reported.StoreFloor > program.Supported
@@ -108,7 +85,7 @@ internal sealed class PeerAdmission(FormationState state, LocalHistory history, 
     /// <summary>Holds back payloads until each side has recorded the other's latest start, so that a later restore of either can be detected.</summary>
     private string? FindHistoryObstacle(PeerIdentity peer)
     {
-        if (peer.FeatureLevel < PeerIdentity.HistoryLevel || history.Current is not { } current)
+        if (history.Current is not { } current)
         {
             return null;
         }

@@ -61,9 +61,6 @@ internal sealed class PeerReports(LocalHistory history)
         return hasChanged;
     }
 
-    /// <summary>Returns the release of a peer; null if it is not connected or has not reported it yet. An early release never reports it.</summary>
-    public PeerRelease? FindRelease(DatacenterId peer) =>
-        !_identities.TryGetValue(peer, out var identity) ? null
-        : identity.FeatureLevel < PeerIdentity.ReleaseLevel ? PeerRelease.Of(identity.FeatureLevel, MinimumFeatureLevels.Initial)
-        : _releases.GetValueOrDefault(peer);
+    /// <summary>Returns the release of a peer; null if it is not connected or has not reported it yet.</summary>
+    public PeerRelease? FindRelease(DatacenterId peer) => _releases.GetValueOrDefault(peer);
 }

@@ -5,8 +5,7 @@ namespace OrleansStore.Datacenters.Identity.Formation;
 internal sealed class PlaintextGuard(FormationState state, PeerReports peers, PlaintextRule rule)
 {
     /// <summary>Whether a peer's report may still bring a refusal. A founder must not become a member before that is known.</summary>
-    public bool AwaitsReport => rule == PlaintextRule.OnlyAmongPlaintext && state.Own.FeatureLevel >= PeerIdentity.ReleaseLevel
-        && peers.Identities.Keys.Any(peer => peers.FindRelease(peer) is null);
+    public bool AwaitsReport => rule == PlaintextRule.OnlyAmongPlaintext && peers.Identities.Keys.Any(peer => peers.FindRelease(peer) is null);
 
     /// <summary>Returns why this silo must stop; null if it may go on. No payload is exchanged before the report of a peer has passed this check.</summary>
     public string? FindRefusal() => rule == PlaintextRule.OnlyAmongPlaintext && state.Own.Phase != FormationPhase.Member

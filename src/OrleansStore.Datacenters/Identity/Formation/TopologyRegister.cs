@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus.Registers;
 using OrleansStore.Placement;
 
@@ -11,15 +10,11 @@ internal sealed class TopologyRegister(FormationState state, LocalHistory histor
     // Longer than the datacenters need to write a file and exchange messages.
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(1);
 
-    // A new store raises its feature level to that of its release automatically, at the next periodic check.
-    private static readonly TimeSpan FeatureLevelTimeout = TimeSpan.FromSeconds(3);
-
     // The register states received since the last step.
     private readonly Dictionary<DatacenterId, (ReplicaId Id, RegisterState State)> _received = [];
     private EpochRegister? _register;
     private TopologyChange? _change;
     private MonotonicTime _now;
-    private MonotonicTime _featureLevelDeadline;
 
     // Set as soon as the removal is known, which is before the record says so.
     private volatile bool _isRemoved;
@@ -54,7 +49,7 @@ internal sealed class TopologyRegister(FormationState state, LocalHistory histor
             return false;
         }
 
-        (_change, _featureLevelDeadline) = (change, _now + FeatureLevelTimeout);
+        _change = change;
         return true;
     }
 
@@ -76,14 +71,12 @@ internal sealed class TopologyRegister(FormationState state, LocalHistory histor
             return await RecordRemovalAsync();
         }
 
-        if (history.IsSilent || state.Record.MinimumLevels.Store < FeatureLevels.Coordination)
+        if (history.IsSilent)
         {
-            // A datacenter may be running a release that does not support topology changes. A new store reaches the required level within moments.
-            if (_change is not null && _now >= _featureLevelDeadline)
+            if (_change is not null)
             {
                 RefuseChange(new StoreException(
-                    ErrorCode.NotUpgraded,
-                    "The data of the store is not at the feature level of this release yet. Finish the upgrade first, with `ostore upgrade finalize`."));
+                    ErrorCode.Unavailable, $"{state.Own.Name} cannot change the topology while it doubts its data.", isTransient: true));
             }
 
             return false;

@@ -35,7 +35,7 @@ internal static class ContentOwners
             new(NamespaceId.Versions, limit: ScanRequest.MaxLimit),
             new(NamespaceId.Contents, new[] { (byte)ContentKind.Trash }, limit: ScanRequest.MaxLimit),
         ];
-        foreach (var scan in scans.Where(each => each.Namespace != NamespaceId.Versions || records.SupportsVersions))
+        foreach (var scan in scans)
         {
             await foreach (var record in records.ScanAsync(scan, cancellationToken).Where(static each => !IsNameOrMarker(each)))
             {

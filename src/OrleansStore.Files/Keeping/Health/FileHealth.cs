@@ -13,9 +13,8 @@ namespace OrleansStore.Files.Keeping.Health;
 /// <param name="registry">The disks.</param>
 /// <param name="census">Counts the blocks.</param>
 /// <param name="disks">The source of the reports.</param>
-/// <param name="hasFiles">Returns whether the feature level of the data allows files.</param>
 /// <param name="logger">The logger.</param>
-internal sealed partial class FileHealth(SiloId local, DiskRegistry registry, CensusTaker census, IDiskControl disks, Func<bool> hasFiles, ILogger logger)
+internal sealed partial class FileHealth(SiloId local, DiskRegistry registry, CensusTaker census, IDiskControl disks, ILogger logger)
 {
     private volatile Summary _summary = new(0, 0, 0);
     private volatile string? _joinObstacle;
@@ -36,11 +35,6 @@ internal sealed partial class FileHealth(SiloId local, DiskRegistry registry, Ce
     /// <exception cref="StoreException">A bucket could not be read.</exception>
     public async Task<BlockHealth?> MeasureAsync(CancellationToken cancellationToken)
     {
-        if (!hasFiles())
-        {
-            return null;
-        }
-
         await registry.ReadAsync(cancellationToken);
         return registry.IsInUse ? new BlockHealth(await census.CountAllAsync(cancellationToken), registry.UpdateView()) : null;
     }

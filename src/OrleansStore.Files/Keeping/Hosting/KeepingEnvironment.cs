@@ -11,11 +11,9 @@ namespace OrleansStore.Files.Keeping.Hosting;
 /// <param name="Router">The router of the default keyspace.</param>
 /// <param name="Feed">The buckets that need a keeper, and their changes.</param>
 /// <param name="Disks">Gives orders to disks.</param>
-/// <param name="HasFiles">Returns whether the feature level of the data allows files.</param>
 /// <param name="Random">The source of copy ids. It is safe for concurrent use.</param>
 /// <param name="Logger">The logger.</param>
-internal sealed record KeepingEnvironment(
-    StoreSilo Local, KeyspaceRouter Router, ContentFeed Feed, IDiskControl Disks, Func<bool> HasFiles, IRandomSource Random, ILogger Logger)
+internal sealed record KeepingEnvironment(StoreSilo Local, KeyspaceRouter Router, ContentFeed Feed, IDiskControl Disks, IRandomSource Random, ILogger Logger)
 {
     /// <summary>The length of a full block.</summary>
     public required int BlockBytes { get; init; }

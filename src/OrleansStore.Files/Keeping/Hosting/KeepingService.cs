@@ -34,7 +34,7 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
         Keepers = new KeeperHost(router, Context, supervisor.RecordOf("block-keeper", isRepeated: false));
         var census = new CensusTaker(router, disks, options);
         _spreader = new BlockSpreader(environment, Context, census);
-        Health = new FileHealth(environment.Local.Id, Registry, census, disks, environment.HasFiles, environment.Logger);
+        Health = new FileHealth(environment.Local.Id, Registry, census, disks, environment.Logger);
         Checks = new FileCheckRunner(Registry, options, environment.Random);
         environment.Feed.Changed += Keepers.OnChanged;
         disks.SiloAnswer = () =>
@@ -114,7 +114,7 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
     {
         var disks = _environment.Disks;
         var isNeeded = Registry.IsInUse || _wasAsked || disks.LocalReports.Any(static report => report.HasFailed);
-        if (!isNeeded || !_environment.HasFiles())
+        if (!isNeeded)
         {
             return;
         }

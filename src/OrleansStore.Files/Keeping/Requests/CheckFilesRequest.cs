@@ -18,9 +18,6 @@ internal sealed class CheckFilesRequest(bool readsCopies, ulong? id) : StoreRequ
 
     public override void RequireEntry(AccessCheck access) => access.Client();
 
-    public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.RequireFilesAsync(cancellationToken);
-
     // The findings name paths.
     public override void RequireAccess(AccessCheck access)
     {

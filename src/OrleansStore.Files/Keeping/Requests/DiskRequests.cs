@@ -46,7 +46,6 @@ internal sealed class ChangeDiskRequest(DiskId id, DiskAction action) : StoreReq
 
     public override async ValueTask<ListedDisk> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
-        await router.RequireFilesAsync(cancellationToken);
         var (keeping, disks) = (KeepingService.Of(router), FileRuntime.Of(router).Disks);
         await disks.ConnectAsync(cancellationToken);
         await keeping.Registry.ReadAsync(cancellationToken);

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Cluster;
@@ -82,10 +81,9 @@ internal sealed class LoadExchange(SiloTopology topology, ClusterMonitor cluster
         return claimed;
     }
 
-    // The level of the data proves that every silo can read the reports.
-    private bool FollowsCallers(KeyspaceId keyspace) => topology.Members.FeatureFloor >= FeatureLevels.Trimming && (keyspace == KeyspaceId.Default
+    private bool FollowsCallers(KeyspaceId keyspace) => keyspace == KeyspaceId.Default
         ? topology.Placement.Topology.Goal.PrimaryDatacenter == DatacenterId.None
-        : topology.Placement.KeyspaceOf(new BucketId(0) { Keyspace = keyspace }) is { Rules.HasAutomaticLeaders: true });
+        : topology.Placement.KeyspaceOf(new BucketId(0) { Keyspace = keyspace }) is { Rules.HasAutomaticLeaders: true };
 
     private void Broadcast(LoadReport report)
     {

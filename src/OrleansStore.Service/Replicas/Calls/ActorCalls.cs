@@ -32,7 +32,7 @@ internal sealed class ActorCalls(IBucketActors actors, Action<Exception> onBadRe
     /// <summary>Whether a request should be sent to an actor. History requests are long polls, which continue while the replica is unloaded.</summary>
     public bool CanSend(StoreSilo? sibling, BucketRequest request, MonotonicTime now) =>
         !IsBusy(now) && request is not HistoryRequest && request.Deadline <= now + IBucketActors.MaxRequestTimeout
-        && actors.CanExecute && (sibling is null || actors.CanReach(sibling));
+        && (sibling is null || actors.CanReach(sibling));
 
     /// <summary>Sends an encoded <see cref="ForwardedRequest"/>.</summary>
     [AsyncMethodBuilder(typeof(PooledAsync<>))]

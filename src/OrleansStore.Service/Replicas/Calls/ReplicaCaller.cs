@@ -1,9 +1,7 @@
-using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas.Cluster;
-using OrleansStore.Service.Replicas.Effects;
 using OrleansStore.Service.Replicas.Messaging;
 using OrleansStore.Service.Replicas.Resources;
 
@@ -11,36 +9,15 @@ namespace OrleansStore.Service.Replicas.Calls;
 
 /// <summary>Calls replicas: those of this process through their hosts, others through their actors or the links. Safe for concurrent use.</summary>
 internal sealed class ReplicaCaller(
-    PendingCalls calls, RequestPoster poster, PeerMessenger messenger, PeerFeatures peers, SiloTopology topology, IActivationGate gate, ActorCalls? actors,
+    PendingCalls calls, RequestPoster poster, PeerMessenger messenger, PeerReachability peers, SiloTopology topology, IActivationGate gate, ActorCalls? actors,
     SiloClock clock)
 {
     private Func<Outgoing, ulong, bool>? _trySend;
 
     /// <inheritdoc cref="IBucketClient.CallAsync"/>
     public ValueTask<CallResult> CallAsync(
-        DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken)
-    {
-        var isLocal = datacenter == topology.Local;
-        if (PeerFeatures.NeedsCoordination(request) && !isLocal && peers.IsReachable(datacenter) && !peers.CanRead(datacenter, request))
-        {
-            // No member of the bucket supports these requests until all members do.
-            var refusal = new WriteResult(WriteStatus.NotUpgraded, Revision.None);
-            return new(new CallResult(CallStatus.Answered, request switch
-            {
-                PartRequest => new BucketReply(0) { Vote = new Vote(VoteStatus.None, refusal) },
-                QueryRequest => new BucketReply(0) { Query = refusal },
-                _ => new BucketReply(0, Write: refusal),
-            }));
-        }
-
-        if (request.After != LogIndex.None && !peers.CanRead(datacenter, request))
-        {
-            // Redirect to the leader, which can serve the read without the caller's position.
-            return new(new CallResult(CallStatus.Answered, Refusals.NotLeader(request)));
-        }
-
-        return RunAsync(new Outgoing(datacenter, DatacenterId.None, bucket, request, context), cancellationToken);
-    }
+        DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken) =>
+        RunAsync(new Outgoing(datacenter, DatacenterId.None, bucket, request, context), cancellationToken);
 
     /// <inheritdoc cref="IBucketClient.RelayAsync"/>
     public ValueTask<CallResult> RelayAsync(
@@ -66,7 +43,7 @@ internal sealed class ReplicaCaller(
         var sibling = isLocal || destination != SiloId.None ? null : FindSibling(to);
         return isLocal && gate.IsHere(bucket) ? poster.TryPostLocal(bucket, id, request, context.Trace?.Context)
             : (isLocal || sibling is not null) && CanUseActor(sibling, bucket, request) ? TrySendToActor(sibling, bucket, id, request, context)
-            : peers.IsReachable(to) && peers.CanRead(to, request) && messenger.TrySendRequest(to, id, bucket, request, context, destination, clock.Now);
+            : peers.IsReachable(to) && messenger.TrySendRequest(to, id, bucket, request, context, destination, clock.Now);
     }
 
     private bool TrySendToActor(StoreSilo? sibling, BucketId bucket, ulong id, BucketRequest request, RequestContext context)

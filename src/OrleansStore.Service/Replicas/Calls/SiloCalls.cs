@@ -8,7 +8,7 @@ using OrleansStore.Service.Work;
 namespace OrleansStore.Service.Replicas.Calls;
 
 /// <summary>Calls other silos about matters that concern no single bucket, and serves their calls. Safe for concurrent use.</summary>
-internal sealed class SiloCalls(SiloId local, PeerMessenger messenger, PeerFeatures peers, CorrelationIds ids, WorkGroup work)
+internal sealed class SiloCalls(SiloId local, PeerMessenger messenger, PeerReachability peers, CorrelationIds ids, WorkGroup work)
 {
     private readonly ConcurrentDictionary<SiloTopic, Func<ReadOnlyMemory<byte>, Task<byte[]>>> _handlers = new();
     private readonly ConcurrentDictionary<ulong, (SiloId Peer, TaskCompletionSource<SiloMessage> Reply)> _pending = new();
@@ -55,7 +55,6 @@ internal sealed class SiloCalls(SiloId local, PeerMessenger messenger, PeerFeatu
         using var timer = work.Time.CreateTimer(GiveUp, null, timeout, Timeout.InfiniteTimeSpan);
         using var stopping = work.Stopping.UnsafeRegister(GiveUp, null);
         var result = !peers.IsReachable(silo) ? Failure(id, "It cannot be reached.")
-            : !peers.SupportsSiloCalls(silo) ? Failure(id, "It runs an older release.")
             : messenger.TrySend(silo, call) ? await reply.Task
             : Failure(id, "The link to it is busy.");
         _pending.TryRemove(id, out _);

@@ -86,12 +86,8 @@ internal sealed class ClusterMonitor
         var condition = (_storage.Space != DiskSpaceState.Ample ? DatacenterCondition.DiskFull : DatacenterCondition.None)
             | (_storage.IsNearlyExhausted ? DatacenterCondition.DiskNearlyExhausted : DatacenterCondition.None)
             | (_memory.State >= MemoryState.Full ? DatacenterCondition.MemoryFull : DatacenterCondition.None);
-        if (_view.SharesHealth)
-        {
-            condition |= Health.Condition | (_view.CountUnreachable() > 0 ? DatacenterCondition.LinkDown : DatacenterCondition.None)
-                | (!condition.IsShort() && _storage.Current?.Impediment is not null ? DatacenterCondition.StorageStalled : DatacenterCondition.None);
-        }
-
+        condition |= Health.Condition | (_view.CountUnreachable() > 0 ? DatacenterCondition.LinkDown : DatacenterCondition.None)
+            | (!condition.IsShort() && _storage.Current?.Impediment is not null ? DatacenterCondition.StorageStalled : DatacenterCondition.None);
         _links.ReportCondition(condition);
         bool hasJoinerReturned;
         lock (_gate)
@@ -172,8 +168,8 @@ internal sealed class ClusterMonitor
             _probations[peer] = probation = new Probation(MaxProbation);
         }
 
-        // Silos are restarted on purpose until an upgrade is finalized. A silo that reaches no majority may itself be at fault.
-        var isExcused = !isHealthy && (!_view.SharesHealth || 2 * _view.CountUnreachable() >= _topology.Placement.Topology.Silos.Length);
+        // A silo that reaches no majority may itself be at fault.
+        var isExcused = !isHealthy && 2 * _view.CountUnreachable() >= _topology.Placement.Topology.Silos.Length;
         return probation.Observe(_lastTick, isHealthy, isExcused);
     }
 

@@ -40,9 +40,6 @@ internal sealed class ClusterView
     /// <summary>As <see cref="Engine.IMemberDirectory.FeatureFloor"/>.</summary>
     public ushort FeatureFloor { get; }
 
-    /// <summary>Whether the conditions of silos include more than their shortages.</summary>
-    public bool SharesHealth => FeatureFloor >= FeatureLevels.Hardening;
-
     /// <summary>Whether the replicas here may lead.</summary>
     public bool MayLead { get; }
 

@@ -46,7 +46,7 @@ internal sealed partial class SiloHealth(DiskActivity folder, DiskActivity block
         var late = folder.FindOverdue(LogLimit, ".wal") ?? folder.FindOverdue(FileLimit);
         _overdue = late is null ? _overdue - Min(_overdue, step / RecoveryDivisor) : Min(_overdue + step, MaxOverdue);
         _slowPath = _overdue == TimeSpan.Zero ? null : _slowPath ?? (_overdue >= SlowAfter ? late : null);
-        var isPartial = view.SharesHealth && view.CountUnreachable() > 0 && view.CountPeersWithout(DatacenterCondition.LinkDown, local) > 0;
+        var isPartial = view.CountUnreachable() > 0 && view.CountPeersWithout(DatacenterCondition.LinkDown, local) > 0;
         _cutOff = isPartial ? _cutOff + step : TimeSpan.Zero;
 
         var (stalled, stalledBlock) = (folder.FindOverdue(StallLimit), blocks.FindOverdue(StallLimit));

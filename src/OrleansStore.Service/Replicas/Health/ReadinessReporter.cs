@@ -12,7 +12,7 @@ namespace OrleansStore.Service.Replicas.Health;
 /// <summary>Collects the facts from which <see cref="ReadinessDecider"/> decides, without waking any bucket. Safe for concurrent use.</summary>
 internal sealed class ReadinessReporter(
     QuorumMonitor quorums, LockedKeyMonitor lockedKeys, CatchUpCheck catchUp, FailureReporter failures, ClusterMonitor cluster, SiloTopology topology,
-    PeerFeatures peers, IPeerLinks links, SiloStorage storage, WorkGroup work, InvalidPayloads invalid, ActorMonitor actors)
+    IPeerLinks links, SiloStorage storage, WorkGroup work, InvalidPayloads invalid, ActorMonitor actors)
 {
     public ReadinessFacts GatherFacts() => new()
     {
@@ -24,7 +24,6 @@ internal sealed class ReadinessReporter(
         Buckets = quorums.Reach,
         LockedKeys = lockedKeys.Found,
         CatchUp = catchUp.State,
-        OlderReleases = [.. topology.Placement.Topology.Silos.Where(each => IsOlderRelease(each.Id)).Select(static each => each.Name)],
         Health = [.. cluster.Health.Reasons, .. new[] { invalid.Warning, actors.Warning, FindOldSnapshot() }.OfType<ReadinessReason>()],
         Unstable = [.. topology.Placement.Topology.Silos.Where(each => cluster.View.IsOnProbation(each.Id)).Select(static each => each.Name)],
         TableDamage = failures.TableDamage,
@@ -41,9 +40,6 @@ internal sealed class ReadinessReporter(
 
     private ReadinessReason? FindOldSnapshot() =>
         storage.Current?.OldSnapshot is { } snapshot ? new ReadinessReason(ReadinessCodes.DatabaseSnapshotOld, snapshot, IsBlocking: false) : null;
-
-    private bool IsOlderRelease(DatacenterId datacenter) =>
-        datacenter != topology.Local && peers.IsReachable(datacenter) && !peers.SupportsPositions(datacenter);
 
     private string NameOf(DatacenterId datacenter) => topology.Placement.Topology.FindSilo(datacenter)?.Name ?? datacenter.ToString();
 }

@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Paging;
 using OrleansStore.Service.Replicas.Activation;
 using OrleansStore.Service.Replicas.Effects;
@@ -101,7 +100,7 @@ internal sealed class ReplicaViewer(
         {
             mailbox.Post(new HostInput.IfLoaded(static replica =>
             {
-                if (replica is { IsAwakeLeader: true, FeatureFloor: >= FeatureLevels.Contention })
+                if (replica.IsAwakeLeader)
                 {
                     replica.Core.Offers.OfferAll(replica.LastIndex);
                 }

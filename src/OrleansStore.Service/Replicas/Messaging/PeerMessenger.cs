@@ -72,7 +72,7 @@ internal sealed class PeerMessenger(IPeerLinks links)
     public bool TrySendReply(DatacenterId to, ulong id, BucketId bucket, in CallResult result)
     {
         var buffer = Rent();
-        var isSent = (ForwardedReplyCodec.TryEncode(new ForwardedReply(bucket, Epoch, id, ForRelease(result, links.FeatureLevelOf(to))), buffer)
+        var isSent = (ForwardedReplyCodec.TryEncode(new ForwardedReply(bucket, Epoch, id, result), buffer)
                 || (result.Reply.History is { } history
                     && ForwardedReplyCodec.TryEncode(
                         new ForwardedReply(bucket, Epoch, id, new CallResult(result.Status, new BucketReply(0) { History = WithoutPrevious(history) })),
@@ -155,42 +155,6 @@ internal sealed class PeerMessenger(IPeerLinks links)
             Changes = ImmutableArray.CreateRange(
                 revision.Changes, static change => change with { Previous = null, LacksPrevious = change.LacksPrevious || change.Previous is not null }),
         }),
-    };
-
-    private static CallResult ForRelease(in CallResult result, uint featureLevel) =>
-        featureLevel >= 3 ? result : featureLevel == 2 ? ForSecondRelease(WithoutApplied(result)) : ForFirstRelease(ForSecondRelease(WithoutApplied(result)));
-
-    private static CallResult WithoutApplied(in CallResult result) => result with { Reply = result.Reply with { Applied = LogIndex.None } };
-
-    // An older datacenter reports only the revision of an extended transaction, and which steps changed something.
-    private static CallResult ForSecondRelease(in CallResult result) =>
-        result.Reply.Outcome is { Result: { Steps.IsEmpty: false } or { Succeeded: false } or { FailedStep: not null } } outcome
-        ? result with { Reply = result.Reply with { Outcome = outcome with { Result = WithoutSteps(outcome.Result) } } }
-        : result;
-
-    private static WriteResult WithoutSteps(WriteResult write) => write.Status != WriteStatus.Applied
-        ? new WriteResult(WriteStatus.PreconditionFailed, write.Revision) { FailedGuard = 0 }
-        : write with
-        {
-            Succeeded = true,
-            Steps = [],
-            Operations = [.. write.Operations.Select(outcome => outcome switch
-            {
-                OperationOutcome.Read => OperationOutcome.Missing,
-                OperationOutcome.Incremented => OperationOutcome.Replaced,
-                OperationOutcome.RangeDeleted => OperationOutcome.Deleted,
-                _ => outcome,
-            })],
-        };
-
-    // The first release knows neither MemoryFull nor the expiry in a write result. It gets Throttled instead of MemoryFull, which also means that nothing
-    // changed and a retry may succeed.
-    private static CallResult ForFirstRelease(in CallResult result) => result.Reply.Write switch
-    {
-        { Status: WriteStatus.MemoryFull } refused =>
-            result with { Reply = result.Reply with { Write = refused with { Status = WriteStatus.Throttled, Memory = null } } },
-        { ExpiresAt: not null } write => result with { Reply = result.Reply with { Write = write with { ExpiresAt = null } } },
-        _ => result,
     };
 
     private byte[]? Take(PayloadBuffer buffer, bool isEncoded)

@@ -11,7 +11,7 @@ namespace OrleansStore.Service.Replicas.Moves;
 
 /// <summary>Measures the size and the load of the local replicas, without waking any. Safe for concurrent use.</summary>
 internal sealed class LoadMeter(
-    HostTable hosts, SettledReplicas settled, SiloTopology topology, PeerFeatures peers, SiloStorage storage, SiloClock clock, SplitDriver splits,
+    HostTable hosts, SettledReplicas settled, SiloTopology topology, PeerReachability peers, SiloStorage storage, SiloClock clock, SplitDriver splits,
     SnapshotReceiver snapshots, long? capacityBytes)
 {
     // Sixty samples cover five minutes.

@@ -10,7 +10,7 @@ namespace OrleansStore.Service.Replicas.Positions;
 
 /// <summary>Sends the steps of a backup's cut to every reachable silo of the store, including this one. Safe for concurrent use.</summary>
 internal sealed class CutAnnouncer(
-    CutTable cuts, PeerPositions peerPositions, LocalPositions localPositions, PeerMessenger messenger, PeerFeatures peers, SiloTopology topology,
+    CutTable cuts, PeerPositions peerPositions, LocalPositions localPositions, PeerMessenger messenger, PeerReachability peers, SiloTopology topology,
     IActivationGate gate, SiloClock clock)
 {
     public void Announce(CutMessage message)
@@ -36,7 +36,7 @@ internal sealed class CutAnnouncer(
 
     private IEnumerable<DatacenterId> ListPeers() => topology.Placement.Topology.Silos
         .Select(static datacenter => datacenter.Id)
-        .Where(peer => peer != topology.Local && peers.IsReachable(peer) && peers.SupportsBackups(peer));
+        .Where(peer => peer != topology.Local && peers.IsReachable(peer));
 
     private void AnnounceLocally(CutMessage message)
     {

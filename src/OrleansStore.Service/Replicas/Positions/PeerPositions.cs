@@ -11,7 +11,7 @@ namespace OrleansStore.Service.Replicas.Positions;
 
 /// <summary>Queries the log positions of the other datacenters. The queries wake no bucket. Safe for concurrent use.</summary>
 internal sealed class PeerPositions(
-    PeerMessenger messenger, PeerFeatures peers, CorrelationIds ids, SiloTopology topology, SiloStorage storage, WorkGroup work, SiloClock clock)
+    PeerMessenger messenger, PeerReachability peers, CorrelationIds ids, SiloTopology topology, SiloStorage storage, WorkGroup work, SiloClock clock)
 {
     // A query that times out is repeated when it is next needed.
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(2);
@@ -36,19 +36,19 @@ internal sealed class PeerPositions(
             Tick();
         }
 
-        var queried = new List<(DatacenterId Peer, Task<PositionReport?>? Answer)>();
+        var queried = new List<(DatacenterId Peer, Task<PositionReport?> Answer)>();
         foreach (var datacenter in topology.Placement.Topology.Silos)
         {
             if (datacenter.Id != topology.Local && peers.IsReachable(datacenter.Id))
             {
-                queried.Add((datacenter.Id, peers.SupportsPositions(datacenter.Id) ? StartOrReuse(datacenter.Id, notBefore).Answer : null));
+                queried.Add((datacenter.Id, StartOrReuse(datacenter.Id, notBefore).Answer));
             }
         }
 
         var answers = new Dictionary<DatacenterId, PositionAnswer>();
         foreach (var (peer, answer) in queried)
         {
-            answers.Add(peer, answer is null ? new PositionAnswer(null, IsOlderRelease: true) : new PositionAnswer(await answer));
+            answers.Add(peer, new PositionAnswer(await answer));
         }
 
         return answers;

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Service.Paging;
 using OrleansStore.Service.Replicas.Cluster;
@@ -29,7 +28,7 @@ internal sealed class ScanProver(HostTable hosts, LogEndExchange logEnds, Cluste
         var hasExpired = false;
         var longest = TimeSpan.FromTicks(Math.Min((cluster.RoundTrip + Margin).Ticks, scan.Timeout.Ticks));
         using var timer = time.CreateTimer(Expire, null, longest, Timeout.InfiniteTimeSpan);
-        for (var i = 0; i < own.Length && cluster.View.FeatureFloor >= FeatureLevels.Contention; i++)
+        for (var i = 0; i < own.Length; i++)
         {
             if (own[i] is { } mark && replicas[i] is { State: HostState.Active } host)
             {

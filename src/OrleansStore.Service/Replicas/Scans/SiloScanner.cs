@@ -12,8 +12,7 @@ namespace OrleansStore.Service.Replicas.Scans;
 
 /// <summary>Reads one page from all local replicas that are proven to be current, in any role and without waking them. Safe for concurrent use.</summary>
 internal sealed class SiloScanner(
-    HostTable hosts, SiloCalls calls, LogEndExchange logEnds, SiloTopology topology, TableThreads threads, PeerFeatures peers, ClusterMonitor cluster)
-    : ISiloScans
+    HostTable hosts, SiloCalls calls, LogEndExchange logEnds, SiloTopology topology, TableThreads threads, ClusterMonitor cluster) : ISiloScans
 {
     // The number of threads that read for one page while the disk is slow.
     private const int SlowReaders = 8;
@@ -30,17 +29,15 @@ internal sealed class SiloScanner(
             return await ScanHereAsync(scan);
         }
 
-        var hasIndexes = peers.SupportsGrowth(silo);
-        var answer = await calls.CallAsync(silo, hasIndexes ? SiloTopic.IndexedScan : SiloTopic.Scan, SiloScanCodec.EncodeScan(scan), 2 * scan.Timeout);
-        return answer.Failure is null ? SiloScanCodec.DecodeAnswer(answer.Body, hasIndexes) : null;
+        var answer = await calls.CallAsync(silo, SiloTopic.Scan, SiloScanCodec.EncodeScan(scan), 2 * scan.Timeout);
+        return answer.Failure is null ? SiloScanCodec.DecodeAnswer(answer.Body) : null;
     }
 
     /// <summary>Starts to answer other silos. The stored logs must have been listed, or they would be reported as empty.</summary>
     public void Start()
     {
         calls.Handle(SiloTopic.LogEnds, logEnds.AnswerAsync);
-        calls.Handle(SiloTopic.Scan, body => AnswerAsync(body, hasIndexes: false));
-        calls.Handle(SiloTopic.IndexedScan, body => AnswerAsync(body, hasIndexes: true));
+        calls.Handle(SiloTopic.Scan, AnswerAsync);
     }
 
     /// <summary>Whether a view has every entry that was committed before the scan began.</summary>
@@ -94,8 +91,8 @@ internal sealed class SiloScanner(
         return merge.TakePage();
     }
 
-    private async Task<byte[]> AnswerAsync(ReadOnlyMemory<byte> body, bool hasIndexes) => SiloScanCodec.EncodeAnswer(
-        await ScanHereAsync(SiloScanCodec.DecodeScan(body)) ?? throw new StoreException(ErrorCode.Unavailable, "It cannot read its tables now."), hasIndexes);
+    private async Task<byte[]> AnswerAsync(ReadOnlyMemory<byte> body) => SiloScanCodec.EncodeAnswer(
+        await ScanHereAsync(SiloScanCodec.DecodeScan(body)) ?? throw new StoreException(ErrorCode.Unavailable, "It cannot read its tables now."));
 
     private async Task<SiloPage?> ScanHereAsync(SiloScan scan)
     {

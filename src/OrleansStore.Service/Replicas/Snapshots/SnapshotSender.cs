@@ -120,7 +120,7 @@ internal sealed class SnapshotSender(
     }
 
     /// <summary>Abandons the transfers that have timed out or whose receiver is unreachable, and lets the others retry a full link.</summary>
-    public void Tick(PeerFeatures peers)
+    public void Tick(PeerReachability peers)
     {
         foreach (var (key, sending) in _transfers)
         {

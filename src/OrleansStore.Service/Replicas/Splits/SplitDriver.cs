@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Placement;
@@ -210,12 +209,13 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
             return false;
         }
 
-        // A voter checks its own disk, unless it may run release 0.4. A check here would end a preparation because of the space that it uses itself.
+        // A voter checks its own disk. A check here would end a preparation because of the space that it uses itself.
         var (config, view) = (status.Config, cluster.View);
-        var lacks = DatacenterCondition.MemoryFull | (view.FeatureFloor < FeatureLevels.Growth ? DatacenterCondition.DiskFull : DatacenterCondition.None);
         var reason = !ignoresBackups && contents.BackupPausesSplits ? "A backup is running."
             : Describe(view.FindUnreachable(config).Find(member => config.IsVoter(member) || status.IsChangingMembers), "cannot be reached")
-            ?? Describe(config.Voters.FirstOrDefault(voter => (view.ConditionOf(new SiloId(voter.Datacenter)) & lacks) != 0), "is short of space or memory")
+            ?? Describe(
+                config.Voters.FirstOrDefault(voter => view.ConditionOf(new SiloId(voter.Datacenter)).HasFlag(DatacenterCondition.MemoryFull)),
+                "is short of memory")
             ?? (config.IsJoint || status.IsChangingMembers ? $"Bucket {bucket.Number} is moving." : null);
         if (reason is not null)
         {

@@ -9,7 +9,7 @@ namespace OrleansStore.Service.Replicas.Upkeep;
 
 /// <summary>Finds the writes that this datacenter missed while it was away, and fetches them without waiting for a request.</summary>
 internal sealed class CatchUpCheck(
-    WorkGroup work, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, PeerFeatures peers,
+    WorkGroup work, PeerPositions peerPositions, LocalPositions localPositions, BucketWaker waker, SiloTopology topology, PeerReachability peers,
     SiloClock clock)
 {
     // Wake a bucket again if it has not caught up, for example because its group had no leader. It cannot have hibernated much earlier.

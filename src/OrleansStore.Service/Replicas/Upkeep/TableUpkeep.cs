@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
@@ -70,9 +69,8 @@ internal sealed class TableUpkeep(
         return tables;
     }
 
-    // Release 0.4 cannot read compressed tables, and an upgrade can be rolled back until it is finalized.
     private bool Compresses(BucketId bucket) =>
-        topology is { Members.FeatureFloor: >= FeatureLevels.Growth, Placement: var map } && !map.Topology.RulesOf(map.KeyspaceOf(bucket)).SkipsCompression;
+        topology is { Placement: var map } && !map.Topology.RulesOf(map.KeyspaceOf(bucket)).SkipsCompression;
 
     private void OnDamaged(BucketId bucket, CorruptionException damage)
     {

@@ -34,8 +34,6 @@ internal sealed class CreateCredentialRequest(CredentialSpec spec) : TableReques
 
     public override string ChangeDescription => $"credential {_id ?? "(none)"} of user {spec.User}: {spec.Kind} {spec.Subject} {spec.Issuer}".TrimEnd();
 
-    protected override string? Level4Feature => spec.Issuer is null ? null : "A credential that names its issuer";
-
     protected override TableChange<IssuedCredential> Plan(AccessTable table, WallTime now)
     {
         var change = CredentialChanges.Create(table, spec, now);

@@ -10,19 +10,10 @@ namespace OrleansStore.Service.Requests.Access;
 /// <summary>Reads or changes the current table of users, roles and credentials. Only administrators may do that, in every mode.</summary>
 internal abstract class TableRequest<TResult> : StoreRequest<TResult>
 {
-    /// <summary>Names the part of the change that release 0.3 cannot read, as the start of a sentence; null if there is none.</summary>
-    protected virtual string? Level4Feature => null;
-
     public sealed override void RequireAccess(AccessCheck access) => access.Administer();
 
-    public sealed override async ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
-    {
-        if (Level4Feature is { } feature)
-        {
-            await router.Environment.RequireLevel4Async(feature, cancellationToken);
-        }
-
-        return await TableWriter.CommitAsync(
+    public sealed override ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
+        TableWriter.CommitAsync(
             router.Access,
             table =>
             {
@@ -41,7 +32,6 @@ internal abstract class TableRequest<TResult> : StoreRequest<TResult>
             },
             context.Timeout,
             cancellationToken);
-    }
 
     /// <summary>Computes the result, and the writes if the request changes the table.</summary>
     protected abstract TableChange<TResult> Plan(AccessTable table, WallTime now);

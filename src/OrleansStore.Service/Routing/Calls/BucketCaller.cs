@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Replicas.Splits;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Work;
@@ -15,8 +14,7 @@ namespace OrleansStore.Service.Routing.Calls;
 /// methods on the request path, here and in the router, pool their state machines, which otherwise account for a quarter of a write's allocations.
 /// </remarks>
 internal sealed class BucketCaller(
-    IBucketClient client, IStoreStatusSource status, Signal topologyAdopted, TimeProvider time, IRandomSource random, RouterOptions options,
-    RouterMetrics metrics)
+    IBucketClient client, Signal topologyAdopted, TimeProvider time, IRandomSource random, RouterOptions options, RouterMetrics metrics)
 {
     // A replica may serve the request without the awaited change, and the request may have been abandoned.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(1);
@@ -67,15 +65,6 @@ internal sealed class BucketCaller(
                     // The attempt may still take effect.
                     clock.ThrowIfCallerCancelled();
                     call = new CallResult(CallStatus.Lost);
-                }
-
-                if (IsLeaderLevelOutdated(call, clock) && await TryAwaitLevelAsync(clock) && await TryPauseAsync(plan, tracker, verdict, clock))
-                {
-                    // The leader has answered, so the next attempt goes to it again.
-                    span?.Report(call, verdict);
-                    plan.Note(hop, AttemptVerdict.Settled, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: false);
-                    metrics.CountRetry(verdict);
-                    continue;
                 }
 
                 verdict = tracker.Judge(call);
@@ -143,11 +132,6 @@ internal sealed class BucketCaller(
             : request;
     }
 
-    /// <summary>Whether a leader refused the attempt, without proposing it, only because it has not yet learned of a new or finalized level.</summary>
-    private bool IsLeaderLevelOutdated(in CallResult call, RequestClock clock) =>
-        (call.Reply.Write ?? call.Reply.Query ?? call.Reply.Vote?.Result) is { Status: WriteStatus.NotUpgraded }
-        && status.IsUpgradeFinal && client.Now - clock.Started < LevelGate.Timeout;
-
     private ValueTask<CallResult> SendAsync(RouteHop hop, RoutePlan plan, BucketRequest request, in RequestContext context, CancellationToken token)
     {
         var bucket = plan.Bucket;
@@ -190,20 +174,14 @@ internal sealed class BucketCaller(
         }
     }
 
-    private ValueTask<bool> TryAwaitSplitAsync(RoutePlan plan, RequestClock clock) =>
-        TryAwaitAsync(topologyAdopted, () => plan.TryLearnSplit!(plan.Bucket, plan.Splits + 1), clock);
-
-    /// <summary>Waits for the level of this silo. That of a leader follows in a moment, and only another attempt reveals it.</summary>
-    private ValueTask<bool> TryAwaitLevelAsync(RequestClock clock) =>
-        status.Changed is { } changed ? TryAwaitAsync(changed, () => client.FeatureFloor >= FeatureLevels.Supported, clock) : new(true);
-
-    /// <returns>False if the request has ended. The condition may still be false otherwise.</returns>
-    private async ValueTask<bool> TryAwaitAsync(Signal signal, Func<bool> condition, RequestClock clock)
+    /// <returns>False if the request has ended. The split may still be unknown otherwise.</returns>
+    private async ValueTask<bool> TryAwaitSplitAsync(RoutePlan plan, RequestClock clock)
     {
         try
         {
             var half = (clock.LastAttempt - client.Now) / 2;
-            await signal.TryWaitUntilAsync(condition, half < MaxSilence ? half : MaxSilence, clock.Token);
+            var wait = half < MaxSilence ? half : MaxSilence;
+            await topologyAdopted.TryWaitUntilAsync(() => plan.TryLearnSplit!(plan.Bucket, plan.Splits + 1), wait, clock.Token);
             return true;
         }
         catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)

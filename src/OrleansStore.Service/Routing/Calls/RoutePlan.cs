@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 
@@ -179,7 +178,7 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
 
     /// <summary>Returns the silo of a usable replica in this datacenter, unless that is the given leader.</summary>
     public SiloId FindNearby(SiloId leader) =>
-        client.FeatureFloor >= FeatureLevels.Trimming && map.SiloOf(bucket, client.Home) is var silo && silo != leader && silo != map.WitnessOf(bucket)
+        map.SiloOf(bucket, client.Home) is var silo && silo != leader && silo != map.WitnessOf(bucket)
         && map.IsHeldBy(bucket, silo) && client.IsReachable(silo) && !client.Lags(silo) ? silo : SiloId.None;
 
     private bool TryProbe(out RouteHop hop)

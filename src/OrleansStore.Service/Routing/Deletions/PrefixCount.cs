@@ -20,9 +20,6 @@ internal sealed class PrefixCount(
     // The first page that was not served: without it there is no count.
     private ScanPage? _fault;
 
-    /// <summary>Whether the buckets can count a range themselves. Listing millions of keys takes longer than a request may.</summary>
-    public bool UsesTotals { get; init; }
-
     /// <returns>The number, or the page that was not served.</returns>
     public async ValueTask<(long Count, ScanPage? Fault)> RunAsync(NamespaceId space, ReadOnlyMemory<byte> prefix)
     {
@@ -41,20 +38,12 @@ internal sealed class PrefixCount(
 
     private async Task<long> CountAsync(PlacementMap view, BucketId bucket, NamespaceId space, ReadOnlyMemory<byte> prefix)
     {
-        var count = 0L;
-        for (ReadOnlyMemory<byte>? start = prefix; start is { } from && Volatile.Read(ref _fault) is null;)
+        var page = await readAsync(view, bucket, new ScanRequest(space, prefix, prefix, limit: ScanRequest.MaxLimit, includeValues: false).ToCount());
+        if (page.Status != ReadStatus.Found)
         {
-            var scan = new ScanRequest(space, prefix, from, limit: ScanRequest.MaxLimit, includeValues: false);
-            var page = await readAsync(view, bucket, UsesTotals ? scan.ToCount() : scan);
-            if (page.Status != ReadStatus.Found)
-            {
-                Interlocked.CompareExchange(ref _fault, page, null);
-            }
-
-            count += page.Totals?.Count ?? page.Records.Length;
-            start = page.Totals is null ? page.Next : null;
+            Interlocked.CompareExchange(ref _fault, page, null);
         }
 
-        return count;
+        return page.Totals?.Count ?? 0;
     }
 }

@@ -18,8 +18,7 @@ internal sealed class PrefixDeleter(
     private bool IsDistant => routes.Map.Topology.Silos.Any(silo => environment.Client.IsDistant(silo.Id));
 
     // Without a distance, a wider group would only delay other callers.
-    private int GroupSize =>
-        IsDistant && environment.Client.FeatureFloor >= FeatureLevels.Contention ? DeletionPosition.WideGroup : DeletionPosition.NarrowGroup;
+    private int GroupSize => IsDistant ? DeletionPosition.WideGroup : DeletionPosition.NarrowGroup;
 
     /// <summary>Works for at most half of the timeout. The result has a cursor if records are left.</summary>
     public async ValueTask<PrefixDeletionResult> DeleteAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken)
@@ -148,9 +147,7 @@ internal sealed class PrefixDeleter(
                 : (await transactions.TransactAsync(SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
             () => SettleAsync(deletion, map, bucket, id))
         {
-            Stays = deletion.Request.Namespace == NamespaceId.Files && environment.Client.FeatureFloor >= FeatureLevels.Growth
-                ? record => MarkerRule.Stays(record, routes.Rules.Versions)
-                : null,
+            Stays = deletion.Request.Namespace == NamespaceId.Files ? record => MarkerRule.Stays(record, routes.Rules.Versions) : null,
         };
         return await fenced.RunAsync(command);
 
@@ -230,10 +227,7 @@ internal sealed class PrefixDeleter(
             routes, map, deletion.IsInOneBucket ? [deletion.OnlyBucketIn(map)] : [.. map.Buckets],
             IsDistant ? Math.Max(DeletionPosition.WideGroup, environment.ScanParallelism) : environment.ScanParallelism,
             (view, bucket, page) => environment.Caller.CallAsync(
-                routes.PlanFor(view, bucket, page.Consistency), new PageTracker(page, environment.Options), deletion.Context, deletion.Clock))
-        {
-            UsesTotals = environment.Client.FeatureFloor >= FeatureLevels.Restore,
-        };
+                routes.PlanFor(view, bucket, page.Consistency), new PageTracker(page, environment.Options), deletion.Context, deletion.Clock));
         var (number, fault) = await count.RunAsync(deletion.Request.Namespace, deletion.Request.Prefix);
         return fault is null ? new PrefixDeletionResult(WriteStatus.Applied, number)
             : new PrefixDeletionResult(fault.Status == ReadStatus.Throttled ? WriteStatus.Throttled : WriteStatus.Unavailable, 0)

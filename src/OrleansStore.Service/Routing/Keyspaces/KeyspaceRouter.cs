@@ -157,11 +157,4 @@ internal sealed class KeyspaceRouter
                 isTransient: true);
         }
     }
-
-    /// <inheritdoc cref="RouterEnvironment.RequireLevel3Async"/>
-    public ValueTask RequireLevel3Async(string subject, CancellationToken cancellationToken) => Environment.RequireLevel3Async(subject, cancellationToken);
-
-    /// <summary>Completes if the store has the feature level that files need.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>.</exception>
-    public ValueTask RequireFilesAsync(CancellationToken cancellationToken) => RequireLevel3Async("Using files", cancellationToken);
 }

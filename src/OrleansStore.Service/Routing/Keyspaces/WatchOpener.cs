@@ -21,17 +21,21 @@ internal sealed class WatchOpener(RouterEnvironment environment, KeyspaceRoutes 
         return request.IncludePrevious ? WithPreviousAsync(events, request.IncludeValues, cancellationToken) : events;
     }
 
-    /// <summary>Returns the bucket, or in a growing keyspace the slot, of a range for which <see cref="RequireRevisionsAsync"/> has completed.</summary>
+    /// <summary>Returns the bucket, or in a growing keyspace the slot, of a range that has passed <see cref="RequireRevisions"/>.</summary>
     public BucketId BucketOf(KeyRange range) => BucketsOf(routes.Map.Slots, range)[0];
 
-    /// <summary>Completes if requests can name revisions of a range: its keys share a bucket, and the store is at feature level 3.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.CrossBucket"/> or <see cref="ErrorCode.NotUpgraded"/>.</exception>
-    public ValueTask RequireRevisionsAsync(KeyRange range, CancellationToken cancellationToken) => !StaysTogether(range)
-        ? throw new StoreException(
-            ErrorCode.CrossBucket,
-            "A revision belongs to one bucket, but these keys are spread over all buckets. " +
-            "Name a partition key in braces, such as {cart-7}/, or use a keyspace with one bucket.")
-        : environment.RequireLevel3Async("Reading or watching a range by revision", cancellationToken);
+    /// <summary>Checks that requests can name revisions of a range, because its keys share a bucket.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.CrossBucket"/>.</exception>
+    public void RequireRevisions(KeyRange range)
+    {
+        if (!StaysTogether(range))
+        {
+            throw new StoreException(
+                ErrorCode.CrossBucket,
+                "A revision belongs to one bucket, but these keys are spread over all buckets. " +
+                "Name a partition key in braces, such as {cart-7}/, or use a keyspace with one bucket.");
+        }
+    }
 
     /// <summary>If a watch ends as unavailable, adds the reason why this datacenter is not ready, such as its removal from the store.</summary>
     private async IAsyncEnumerable<WatchEvent> WithReadinessAsync(

@@ -15,14 +15,6 @@ internal static class WritePlanner
             ? PlanWithKeyspacesAsync(router, transaction, cancellationToken)
             : new(PlanInKeyspace(router, transaction));
 
-    /// <summary>Finds the bucket of an ordered transaction.</summary>
-    /// <exception cref="StoreException">The store is below feature level 3, or the transaction uses several buckets.</exception>
-    public static async ValueTask<WritePlan> PlanOrderedAsync(KeyspaceRouter router, OrderedTransaction transaction, CancellationToken cancellationToken)
-    {
-        await router.RequireLevel3Async("A transaction with ranges or ordered steps", cancellationToken);
-        return PlanInKeyspace(router, new Transaction(transaction));
-    }
-
     /// <summary>Plans a transaction of any form whose steps and locks are known to be in one keyspace.</summary>
     public static WritePlan PlanInKeyspace(KeyspaceRouter router, Transaction transaction)
     {

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
@@ -160,7 +159,7 @@ internal sealed class BucketReader(RouterEnvironment environment, KeyspaceRoutes
     // In a keyspace with one bucket, the revision of a read is that of the keyspace, which the etcd and Consul fronts report.
     private ReadTracker Track(PlacementMap map, StoreKey key, ReadConsistency consistency) => new(key, consistency, environment.Options)
     {
-        IgnoresOtherKeys = !map.HasOneOrder && environment.Client.FeatureFloor >= FeatureLevels.Trimming,
+        IgnoresOtherKeys = !map.HasOneOrder,
     };
 
     private void RecordLeaderPosition(BucketId bucket, ReadConsistency consistency, MonotonicTime sentAt, ReadStatus status, LogIndex applied)

@@ -28,7 +28,7 @@ internal sealed class RouterEnvironment : IDisposable
         FanOut = new FanOut(options.MaxInFlight / 2);
         TransactionMemory = new ReplyBudget(() => client.Memory.TransactionBytes, time);
         TopologyAdopted = new Signal(time);
-        Caller = new BucketCaller(client, status, TopologyAdopted, time, Random, options, Metrics);
+        Caller = new BucketCaller(client, TopologyAdopted, time, Random, options, Metrics);
     }
 
     public string Datacenter { get; }
@@ -131,21 +131,6 @@ internal sealed class RouterEnvironment : IDisposable
         isTransient: true);
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = Options.ThrottleDelay };
-
-    /// <summary>Completes if the store is at feature level 3.</summary>
-    /// <param name="subject">The action that needs the level, as the start of a sentence.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>.</exception>
-    public ValueTask RequireLevel3Async(string subject, CancellationToken cancellationToken) =>
-        Client.FeatureFloor >= FeatureLevels.Restore ? default : LevelGate.RequireAsync(Status, Time, subject, cancellationToken);
-
-    /// <summary>As <see cref="RequireLevel3Async"/>, for level 4.</summary>
-    public ValueTask RequireLevel4Async(string subject, CancellationToken cancellationToken) =>
-        Client.FeatureFloor >= FeatureLevels.Trimming ? default : LevelGate.RequireAsync(Status, Time, FeatureLevels.Trimming, subject, cancellationToken);
-
-    /// <summary>As <see cref="RequireLevel3Async"/>, for level 6.</summary>
-    public ValueTask RequireLevel6Async(string subject, CancellationToken cancellationToken) =>
-        Client.FeatureFloor >= FeatureLevels.Hardening ? default : LevelGate.RequireAsync(Status, Time, FeatureLevels.Hardening, subject, cancellationToken);
 
     /// <summary>Whether a majority of a bucket's voters is directly reachable.</summary>
     public bool ReachesMajority(PlacementMap map, BucketId bucket)

@@ -39,8 +39,6 @@ internal sealed class DeletedScan(Func<BucketId, ScanRequest, ValueTask<ScanPage
             _completeSince = page.Oldest.Time > _completeSince ? page.Oldest.Time : _completeSince;
         }
 
-        // A leader of release 0.2 refuses the first request. The second one misses only the deletions of the oldest millisecond.
-        page = await readAsync(bucket, request.WithMoment(PastReader.AllKnownDeletions));
-        return page.Status == ReadStatus.Compacted ? await readAsync(bucket, request.WithMoment(ReadMoment.DeletedSince(page.Oldest.Time))) : page;
+        return await readAsync(bucket, request.WithMoment(PastReader.AllKnownDeletions));
     }
 }

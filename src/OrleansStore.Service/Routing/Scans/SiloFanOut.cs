@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Paging;
@@ -43,8 +42,8 @@ internal sealed class SiloFanOut(IBucketClient client, ISiloScans scans, Placeme
     }
 
     /// <summary>Whether each read of these buckets costs a round trip to a distant leader, while their values come from this datacenter.</summary>
-    public bool AreNearWithDistantLeaders(ImmutableArray<BucketId> buckets) => client.FeatureFloor >= FeatureLevels.Trimming
-        && map.Topology.Silos.Any(silo => client.IsDistant(silo.Id)) && buckets.All(bucket => SourceOf(bucket) == map.SiloOf(bucket, client.Home));
+    public bool AreNearWithDistantLeaders(ImmutableArray<BucketId> buckets) =>
+        map.Topology.Silos.Any(silo => client.IsDistant(silo.Id)) && buckets.All(bucket => SourceOf(bucket) == map.SiloOf(bucket, client.Home));
 
     private List<(SiloId Silo, SiloScan Scan)> Divide(ScanRequest request, ImmutableArray<BucketId> buckets)
     {

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
@@ -78,29 +77,13 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
     }
 
     /// <summary>Queries the votes of the other participants, and forces the missing ones if the router's time is up.</summary>
+    /// <remarks>It ends at the first answer that decides the attempt, because another bucket may be unreachable.</remarks>
     /// <returns>The decision; null if there is none yet.</returns>
-    private async ValueTask<PartVerdict?> FindVerdictAsync(ImmutableArray<(BucketId Bucket, PartId Id)> others, bool isLate, CancellationToken token)
-    {
-        var forcesAll = isLate && environment.Client.FeatureFloor >= FeatureLevels.Contention;
-        var (verdict, missing) = await QueryAsync(others, forcesAll ? PartVerdict.Settle : PartVerdict.Ask, token);
-        if (verdict is not null || forcesAll || !isLate)
-        {
-            return verdict;
-        }
-
-        // A sequential prepare may be waiting at the first bucket without a vote. It has not reached the later ones, which must not be forced to vote no.
-        (verdict, _) = await QueryAsync([missing[0]], PartVerdict.Settle, token);
-        return verdict == PartVerdict.Abort || missing.Length == 1 ? verdict : null;
-    }
-
-    /// <summary>Queries participants at once. It ends at the first answer that decides the attempt, because another bucket may be unreachable.</summary>
-    /// <returns>The decision that these votes support, or else the participants without a vote.</returns>
-    private async ValueTask<(PartVerdict? Verdict, ImmutableArray<(BucketId Bucket, PartId Id)> Missing)> QueryAsync(
-        ImmutableArray<(BucketId Bucket, PartId Id)> asked, PartVerdict query, CancellationToken cancellationToken)
+    private async ValueTask<PartVerdict?> FindVerdictAsync(ImmutableArray<(BucketId, PartId)> others, bool isLate, CancellationToken cancellationToken)
     {
         using var clock = environment.StartClock(Context, cancellationToken);
         clock.StartTimer();
-        var votes = await Task.WhenAll(StartAll(asked, query, clock).Select(async answer =>
+        var votes = await Task.WhenAll(StartAll(others, isLate ? PartVerdict.Settle : PartVerdict.Ask, clock).Select(async answer =>
         {
             var status = (await answer).Status;
             if (status is VoteStatus.No or VoteStatus.Committed)
@@ -110,9 +93,8 @@ internal sealed class DecisionSender(RouterEnvironment environment, ParticipantC
 
             return status;
         }));
-        ImmutableArray<(BucketId, PartId)> missing = [.. asked.Where((_, i) => votes[i] == VoteStatus.None)];
-        var isCommitted = missing.IsEmpty || votes.Contains(VoteStatus.Committed);
-        return (votes.Contains(VoteStatus.No) ? PartVerdict.Abort : isCommitted ? PartVerdict.Commit : null, missing);
+        var isCommitted = !votes.Contains(VoteStatus.None) || votes.Contains(VoteStatus.Committed);
+        return votes.Contains(VoteStatus.No) ? PartVerdict.Abort : isCommitted ? PartVerdict.Commit : null;
     }
 
     private Task<Vote>[] StartAll(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestClock clock)

@@ -9,9 +9,6 @@ internal interface ITransactionPort
     /// <summary>The result if every attempt conflicted with other transactions.</summary>
     WriteResult Throttled { get; }
 
-    /// <summary>Whether all leaders end deadlocks by the age of transactions, so that an attempt may wait in all its buckets at once.</summary>
-    bool WaitsByAge { get; }
-
     /// <summary>Generates an attempt id. All ids of a transaction have the same age.</summary>
     UInt128 CreateAttempt();
 

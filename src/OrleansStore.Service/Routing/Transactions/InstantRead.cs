@@ -18,7 +18,7 @@ internal sealed class InstantRead(SplitTransaction split, Func<TransactionShare,
     /// <param name="seen">
     /// The answers of nearby replicas, which may be stale, or null for each share without one. They replace the first round, so all must have arrived.
     /// </param>
-    /// <returns>The result; null if the records kept changing, or a bucket does not support such queries.</returns>
+    /// <returns>The result; null if the records kept changing.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public async ValueTask<WriteResult?> RunAsync(WriteResult?[] seen)
     {
@@ -28,7 +28,7 @@ internal sealed class InstantRead(SplitTransaction split, Func<TransactionShare,
             if (FindRefusal(answers) is >= 0 and var refused)
             {
                 // A guard that fails in one bucket decides the result, whatever the other buckets hold.
-                return answers[refused].Status == WriteStatus.NotUpgraded ? null : split.Explain(refused, answers[refused]);
+                return split.Explain(refused, answers[refused]);
             }
 
             var isTouched = false;
@@ -52,9 +52,7 @@ internal sealed class InstantRead(SplitTransaction split, Func<TransactionShare,
     /// <summary>Finds the share whose failure is reported, preferring a final failure to a transient one.</summary>
     private static int FindRefusal(WriteResult[] answers)
     {
-        var final = Array.FindIndex(
-            answers,
-            static answer => answer.Status is not (WriteStatus.Applied or WriteStatus.Throttled or WriteStatus.Unavailable or WriteStatus.NotUpgraded));
+        var final = Array.FindIndex(answers, static answer => answer.Status is not (WriteStatus.Applied or WriteStatus.Throttled or WriteStatus.Unavailable));
         return final >= 0 ? final : Array.FindIndex(answers, static answer => answer.Status != WriteStatus.Applied);
     }
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Leases;
 using OrleansStore.Service.Routing.Routes;
@@ -63,7 +62,7 @@ internal sealed class ParticipantCaller(RouterEnvironment environment, KeyspaceR
     public async Task<WriteResult?> ReadNearbyAsync(TransactionShare share, RequestContext context, RequestClock clock)
     {
         // The validation looks at the history, which shows neither the passing of time nor all changes of the store's own records.
-        if (environment.Client.FeatureFloor < FeatureLevels.Contention || RoutesOf(share.Bucket) is not { } own
+        if (RoutesOf(share.Bucket) is not { } own
             || share.Transaction.Guards.Any(static guard => guard.Kind == GuardKind.Before || guard.Key.Namespace != NamespaceId.Default)
             || share.Transaction.Operations.Any(static step => step.Key.Namespace != NamespaceId.Default))
         {

@@ -1,6 +1,5 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Sessions;
@@ -95,8 +94,6 @@ internal sealed class TransactionCoordinator(
         public bool HasSplit { get; private set; }
 
         public WriteResult Throttled => environment.ThrottledWrite();
-
-        public bool WaitsByAge => environment.Client.FeatureFloor >= FeatureLevels.Contention;
 
         public UInt128 CreateAttempt() => new(_age, environment.Random.NextUInt64());
 

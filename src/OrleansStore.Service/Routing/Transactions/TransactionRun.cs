@@ -7,7 +7,7 @@ namespace OrleansStore.Service.Routing.Transactions;
 /// <summary>Performs a cross-bucket transaction, retrying until an attempt commits or a bucket returns a final failure.</summary>
 /// <remarks>
 /// <para>All buckets vote concurrently. A bucket waits for the holders of its keys, and makes the younger transaction give way if that may be a deadlock.
-/// Until the upgrade to feature level 7 is finalized, two attempts do not wait, and the next ones wait in one bucket after the other.</para>
+/// </para>
 /// <para>An attempt is aborted only if a bucket can never vote yes: its no is in its log, or no prepare request can reach it. A missing response is not
 /// enough.</para>
 /// <para>With two branches, each attempt presumes an outcome, and the objections of the participants correct it (<see cref="BranchChoice"/>).</para>
@@ -37,12 +37,12 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public async ValueTask<WriteResult> RunAsync(CancellationToken cancellationToken)
     {
-        var (isInTurn, conflicts) = (false, 0);
+        var conflicts = 0;
         for (var attempt = 0; ; attempt++)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var ids = BeginAttempt();
-            var votes = isInTurn ? await VoteInTurnAsync(ids) : await VoteTogetherAsync(ids);
+            var votes = await VoteTogetherAsync(ids);
             await SettleAsync(ids, votes);
             if (Array.TrueForAll(votes, static vote => vote.Status is VoteStatus.Yes or VoteStatus.Committed))
             {
@@ -69,10 +69,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
                 continue;
             }
 
-            // If an earlier attempt has committed, ask all buckets concurrently for its result. The second attempt is concurrent too, because the first may
-            // have failed only while buckets were waking.
             conflicts += isCorrected ? 0 : 1;
-            isInTurn = !port.WaitsByAge && conflicts > 1 && !Array.Exists(votes, IsDone);
             if (!await port.PauseAsync(isCorrected ? 0 : conflicts - 1))
             {
                 return Array.Exists(votes, IsDone) ? new WriteResult(WriteStatus.OutcomeUnknown, Revision.None) : port.Throttled;
@@ -124,9 +121,8 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
     private async Task<Vote> VoteAsync(PartId[] ids, int share)
     {
-        var waits = port.WaitsByAge;
-        var vote = await port.AskAsync(split.Shares[share], Prepare(ids, share), waits);
-        if (waits && (HasGivenWay(vote) || vote is { Status: VoteStatus.No, IsObjection: false, Result.Status: WriteStatus.Throttled }))
+        var vote = await port.AskAsync(split.Shares[share], Prepare(ids, share), waits: true);
+        if (HasGivenWay(vote) || vote is { Status: VoteStatus.No, IsObjection: false, Result.Status: WriteStatus.Throttled })
         {
             // The other votes may be waiting for a transaction that needs the keys of this one. A final failure lets them finish, so that it is ranked.
             Abort(ids);
@@ -154,22 +150,6 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         }
 
         return null;
-    }
-
-    private async ValueTask<Vote[]> VoteInTurnAsync(PartId[] ids)
-    {
-        var votes = new Vote[_count];
-        Array.Fill(votes, Unsent);
-        for (var i = 0; i < votes.Length; i++)
-        {
-            votes[i] = await port.AskAsync(split.Shares[i], Prepare(ids, i), waits: true);
-            if (votes[i].Status is VoteStatus.No or VoteStatus.None)
-            {
-                break;
-            }
-        }
-
-        return votes;
     }
 
     /// <summary>Forces a vote from each bucket whose vote is unknown, unless the attempt has already failed.</summary>

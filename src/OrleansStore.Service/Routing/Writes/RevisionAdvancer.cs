@@ -5,9 +5,7 @@ namespace OrleansStore.Service.Routing.Writes;
 
 /// <summary>Advances the revisions of a keyspace's buckets, a page of buckets at a time.</summary>
 /// <param name="writer">Writes to a bucket.</param>
-/// <param name="status">Reports the feature level of the store.</param>
-/// <param name="time">The clock.</param>
-internal sealed class RevisionAdvancer(BucketWriter writer, IStoreStatusSource status, TimeProvider time)
+internal sealed class RevisionAdvancer(BucketWriter writer)
 {
     private const int PageBuckets = 128;
 
@@ -22,7 +20,6 @@ internal sealed class RevisionAdvancer(BucketWriter writer, IStoreStatusSource s
             throw new StoreException(ErrorCode.BadRequest, $"There is no bucket {first}: the keyspace has {count} buckets.");
         }
 
-        await LevelGate.RequireAsync(status, time, "Advancing revisions", cancellationToken);
         var end = Math.Min(count, first + PageBuckets);
         List<(BucketId Bucket, WriteResult Result)> results = [];
         foreach (var group in map.Buckets.Where(bucket => bucket.Number % count >= first && bucket.Number % count < end).Chunk(PageBuckets))

@@ -7,13 +7,11 @@ using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Workloads.Operator;
 
-/// <summary>Restarts processes under the first or the present release, whichever their data allow, and finalizes the upgrade at any moment.</summary>
+/// <summary>Restarts processes under the oldest or the present release, whichever their data allow, and finalizes the upgrade at any moment.</summary>
 /// <remarks>A replica stops if it meets an entry that its release does not know, and the checks report that.</remarks>
 internal sealed class SimUpgrades(SimCluster cluster) : SimUser(cluster)
 {
-    private static readonly ProgramRelease First = new(2, FeatureLevels.Initial, "0.1.0");
-
-    public override ClusterSettings Configure(ClusterSettings settings) => settings with { Program = First };
+    public override ClusterSettings Configure(ClusterSettings settings) => settings with { Program = ProgramRelease.Oldest };
 
     public override void Prepare()
     {
@@ -26,7 +24,7 @@ internal sealed class SimUpgrades(SimCluster cluster) : SimUser(cluster)
     public override void Finish()
     {
         Cluster.Reached("upgrade finalized under faults", Cluster.Datacenters.Any(HasRisen));
-        foreach (var datacenter in Cluster.Datacenters.Where(static each => each.Machine.Settings.Program == First))
+        foreach (var datacenter in Cluster.Datacenters.Where(static each => each.Machine.Settings.Program == ProgramRelease.Oldest))
         {
             datacenter.Crash(CrashLoss.Nothing);
             datacenter.Start();
@@ -46,7 +44,7 @@ internal sealed class SimUpgrades(SimCluster cluster) : SimUser(cluster)
     {
         Cluster.Any().Machine.Datacenter?.Uplink.FinalizeUpgrade();
         await World.Delay(World.Milliseconds(Next(2) == 0 ? 60 : 1_000));
-        var datacenter = Cluster.Datacenters.FirstOrDefault(each => each.Machine.Settings.Program == First && Next(2) == 0) ?? Cluster.Any();
+        var datacenter = Cluster.Datacenters.FirstOrDefault(each => each.Machine.Settings.Program == ProgramRelease.Oldest && Next(2) == 0) ?? Cluster.Any();
         if (Cluster.IsHostile && datacenter.IsUp)
         {
             datacenter.Crash((CrashLoss)(1 + Next(3)));
@@ -60,8 +58,8 @@ internal sealed class SimUpgrades(SimCluster cluster) : SimUser(cluster)
     {
         var (machine, path) = (datacenter.Machine, $"/data/dc{datacenter.Number}/{FormationRecord.FileName}");
         var isOld = Cluster.IsHostile && datacenter is { IsJoining: false, MayBeDamaged: false } && Next(2) == 0
-            && FormationRecord.Decode(path, machine.Disk.Content(path)).MinimumLevels.Own <= First.Supported;
-        Cluster.Reached("return to the older release", isOld && machine.Settings.Program != First);
-        machine.Settings = machine.Settings with { Program = isOld ? First : ProgramRelease.Current };
+            && FormationRecord.Decode(path, machine.Disk.Content(path)).MinimumLevels.Own <= ProgramRelease.Oldest.Supported;
+        Cluster.Reached("return to the older release", isOld && machine.Settings.Program != ProgramRelease.Oldest);
+        machine.Settings = machine.Settings with { Program = isOld ? ProgramRelease.Oldest : ProgramRelease.Current };
     }
 }
