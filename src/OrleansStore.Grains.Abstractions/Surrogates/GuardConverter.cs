@@ -6,7 +6,7 @@ namespace OrleansStore.Grains.Abstractions.Surrogates;
 [RegisterConverter]
 internal sealed class GuardConverter : IConverter<Guard, GuardSurrogate>
 {
-    // The kind of a comparison with bounds. A silo of release 0.2 refuses it instead of taking the start for a prefix.
+    // The kind of a comparison with bounds.
     private const GuardKind BoundedCompare = (GuardKind)(0x80 | (int)GuardKind.CompareRange);
 
     public Guard ConvertFromSurrogate(in GuardSurrogate surrogate) =>

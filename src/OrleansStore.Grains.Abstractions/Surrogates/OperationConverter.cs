@@ -4,10 +4,10 @@ namespace OrleansStore.Grains.Abstractions.Surrogates;
 [RegisterConverter]
 internal sealed class OperationConverter : IConverter<Operation, OperationSurrogate>
 {
-    // The kind of an increment with an expiry. A silo of release 0.2 refuses it, where it would otherwise ignore the expiry.
+    // The kind of an increment with an expiry.
     private const OperationKind ExpiringIncrement = (OperationKind)(0x80 | (int)OperationKind.Increment);
 
-    // The kinds of steps with bounds. A silo of release 0.2 refuses them instead of taking the start for a prefix.
+    // The kinds of steps with bounds.
     private const OperationKind BoundedGet = (OperationKind)(0x80 | (int)OperationKind.GetRange);
     private const OperationKind BoundedDelete = (OperationKind)(0x80 | (int)OperationKind.DeleteRange);
 
