@@ -12,7 +12,8 @@ namespace OrleansStore.Discovery.Access;
 /// <param name="operation">The name in metrics and in the audit log.</param>
 /// <param name="run">Performs the call. Its steps pass the pipeline again with the store's own principal, and are admitted there.</param>
 internal sealed class RegistryRequest<TResult>(
-    RegistryStore store, string operation, Func<RegistryRequest<TResult>, RequestContext, CancellationToken, Task<TResult>> run) : StoreRequest<TResult>
+    RegistryStore store, string operation, Func<RegistryRequest<TResult>, RequestContext, CancellationToken, Task<TResult>> run)
+    : SupervisedRequest<TResult>
 {
     // Boxed, because the supervision of a waiting call replaces it from another thread.
     private object? _rights;

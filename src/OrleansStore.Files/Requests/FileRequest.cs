@@ -8,7 +8,7 @@ namespace OrleansStore.Files.Requests;
 
 /// <summary>A request to the file system. It is authorized once, by its paths; its reads and writes of records use the store's own principal.</summary>
 /// <remarks>The timeout of the context limits each of these steps, not the whole transfer. Every failure is a <see cref="StoreException"/>.</remarks>
-internal abstract class FileRequest<TResult> : StoreRequest<TResult>
+internal abstract class FileRequest<TResult> : SupervisedRequest<TResult>
 {
     public sealed override bool UsesRecords => true;
 

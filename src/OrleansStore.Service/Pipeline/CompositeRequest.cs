@@ -7,7 +7,7 @@ namespace OrleansStore.Service.Pipeline;
 /// A request that is made of reads and writes of system records. It is authorized once, as a whole. Its steps pass the pipeline with the store's own
 /// principal, and are admitted and metered one by one.
 /// </summary>
-internal abstract class CompositeRequest<TResult> : StoreRequest<TResult>
+internal abstract class CompositeRequest<TResult> : SupervisedRequest<TResult>
 {
     public sealed override string? OperationName => null;
 

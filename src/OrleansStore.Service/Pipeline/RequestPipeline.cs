@@ -162,7 +162,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router)
     {
         using var waiter = request.IsLockWaiter ? router.Environment.Client.Waits?.AdmitWaiter(router.Map.Keyspace) : null;
         using var supervision = new Supervision(Gate, request, context, cancellationToken);
-        request.Supervision = supervision;
+        (request as SupervisedRequest<TResult>)?.Supervision = supervision;
         try
         {
             return await MeterAndRouteAsync(request, ticket, context, supervision.Token);

@@ -27,9 +27,6 @@ internal abstract class StoreRequest<TResult> : GuardedRequest
     /// <summary>Whether the request may wait for a lock, and so counts against the limit of watches.</summary>
     public virtual bool IsLockWaiter => false;
 
-    /// <summary>The supervision of a request that may wait long, which tells it why it was cancelled. The pipeline sets it.</summary>
-    public Supervision? Supervision { get; set; }
-
     /// <summary>Checks the arguments, and resolves what they refer to. It changes nothing in the store.</summary>
     public virtual ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) => default;
 
