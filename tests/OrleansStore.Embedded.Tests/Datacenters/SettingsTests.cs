@@ -22,7 +22,7 @@ public sealed class SettingsTests
         disk.Put("/data/.keep", []);
 
         Assert.Equal(128, Start(buckets: 128));
-        Assert.Equal(64, Start(buckets: null));
+        Assert.Equal(1, Start(buckets: null));
 
         int Start(int? buckets)
         {
