@@ -92,8 +92,10 @@ public sealed class RequestPathTests : IAsyncLifetime, IDisposable
         {
             for (var round = 0; round < 10; round++)
             {
-                await Task.WhenAll(buckets.Select(async (bucket, key) =>
+                await Task.WhenAll(buckets.Index().DistinctBy(static each => each.Item).Select(async each =>
                 {
+                    // Orleans rejects a call that meets several deactivations, so each bucket gets one at a time.
+                    var (key, bucket) = each;
                     await grains.GetGrain<IBucketGrain>((long)bucket.Packed).AsReference<IGrainManagementExtension>().DeactivateOnIdle();
                     await _store.GetTextAsync($"key-{key}");
                 }));
