@@ -13,7 +13,6 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;

@@ -6,8 +6,8 @@ internal static class DependencyRule
     private const string Prefix = "OrleansStore.";
 
     private static readonly string[] Cores = ["Abstractions", "Consensus", "Placement"];
-    private static readonly string[] UpToService = [.. Cores, "Storage", "Buckets", "Service"];
-    private static readonly string[] UpToFiles = [.. UpToService, "Files"];
+    private static readonly string[] UpToRouter = [.. Cores, "Storage", "Buckets", "Replicas", "Router"];
+    private static readonly string[] UpToFiles = [.. UpToRouter, "Files"];
     private static readonly string[] UpToBackup = [.. UpToFiles, "Archive", "Backup"];
 
     /// <summary>The dependency table: project -> what it may reference. Everything is under the prefix <c>OrleansStore.</c></summary>
@@ -19,9 +19,10 @@ internal static class DependencyRule
         ["Contract"] = ["Abstractions"],
         ["Storage"] = Cores,
         ["Buckets"] = Cores,
-        ["Service"] = [.. Cores, "Storage", "Buckets"],
-        ["Files"] = UpToService,
-        ["Discovery"] = UpToService,
+        ["Replicas"] = [.. Cores, "Storage", "Buckets"],
+        ["Router"] = [.. Cores, "Storage", "Buckets", "Replicas"],
+        ["Files"] = UpToRouter,
+        ["Discovery"] = UpToRouter,
         ["Archive"] = ["Abstractions", "Contract", "Storage"],
         ["Backup"] = [.. UpToFiles, "Archive"],
         ["Datacenters"] = UpToBackup,

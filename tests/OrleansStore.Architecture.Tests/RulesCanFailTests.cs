@@ -8,16 +8,16 @@ public sealed class RulesCanFailTests
     public void DependencyRule_RefusesReferenceUpwards()
     {
         Assert.Equal(
-            ["src/OrleansStore.Buckets/OrleansStore.Buckets.csproj: OrleansStore.Buckets -> OrleansStore.Service is not allowed"],
-            DependencyRule.CheckProjects([Project("Buckets", "Service"), Project("Service", "Abstractions")]));
-        Assert.Empty(DependencyRule.CheckProjects([Project("Service", "Buckets"), Project("Buckets", "Abstractions"), Project("Abstractions")]));
+            ["src/OrleansStore.Buckets/OrleansStore.Buckets.csproj: OrleansStore.Buckets -> OrleansStore.Router is not allowed"],
+            DependencyRule.CheckProjects([Project("Buckets", "Router"), Project("Router", "Abstractions")]));
+        Assert.Empty(DependencyRule.CheckProjects([Project("Router", "Buckets"), Project("Buckets", "Abstractions"), Project("Abstractions")]));
     }
 
     [Fact]
     public void DependencyRule_RefusesEnginesAndFacadesThatKnowEachOther()
     {
-        Assert.Single(DependencyRule.CheckProjects([Project("Http", "Embedded"), Project("Embedded", "Service"), Project("Service")]));
-        Assert.Single(DependencyRule.CheckProjects([Project("Embedded", "Grains"), Project("Grains", "Service"), Project("Service")]));
+        Assert.Single(DependencyRule.CheckProjects([Project("Http", "Embedded"), Project("Embedded", "Router"), Project("Router")]));
+        Assert.Single(DependencyRule.CheckProjects([Project("Embedded", "Grains"), Project("Grains", "Router"), Project("Router")]));
         Assert.Single(DependencyRule.CheckProjects([Project("Storage", "Buckets"), Project("Buckets")]));
     }
 
@@ -179,12 +179,12 @@ public sealed class RulesCanFailTests
             .Count());
 
     [Theory]
-    [InlineData("src/OrleansStore.Service/A.cs", "FrozenSet<string> a;", 1)]
-    [InlineData("src/OrleansStore.Service/A.cs", "ConcurrentDictionary<(BucketId Bucket, DatacenterId Peer), int> a = new();", 1)]
+    [InlineData("src/OrleansStore.Replicas/A.cs", "FrozenSet<string> a;", 1)]
+    [InlineData("src/OrleansStore.Replicas/A.cs", "ConcurrentDictionary<(BucketId Bucket, DatacenterId Peer), int> a = new();", 1)]
     [InlineData("src/OrleansStore.Storage/A.cs", "ImmutableHashSet<(int, int)> a = [];", 1)]
     [InlineData("src/OrleansStore.Storage/A.cs", "public override int GetHashCode() => HashCode.Combine(a, b);", 1)]
-    [InlineData("src/OrleansStore.Service/A.cs", "ConcurrentDictionary<BucketId, (int, int)> a = new();", 0)]
-    [InlineData("src/OrleansStore.Service/A.cs", "Dictionary<(int, int), int> a = [];", 0)]
+    [InlineData("src/OrleansStore.Replicas/A.cs", "ConcurrentDictionary<BucketId, (int, int)> a = new();", 0)]
+    [InlineData("src/OrleansStore.Replicas/A.cs", "Dictionary<(int, int), int> a = [];", 0)]
     [InlineData("src/OrleansStore.Http/A.cs", "ConcurrentDictionary<(int, int), int> a = new();", 0)]
     public void SourceRules_RefuseHashesOfTheProcess_InWhatIsSimulated(string path, string code, int errors) =>
         Assert.Equal(errors, SourceRules.CheckHashes([File(path, code)]).Count());

@@ -32,7 +32,8 @@ internal static partial class SourceRules
     // What the simulation runs.
     private static readonly string[] SimulatedFolders =
     [
-        .. ((string[])["Abstractions", "Buckets", "Consensus", "Datacenters", "Placement", "Service", "Storage"]).Select(name => $"src/OrleansStore.{name}"),
+        .. ((string[])["Abstractions", "Buckets", "Consensus", "Datacenters", "Placement", "Replicas", "Router", "Storage"])
+            .Select(name => $"src/OrleansStore.{name}"),
     ];
 
     // Namespaces are declared by types; these files may hold none.

@@ -1,4 +1,3 @@
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Encryption;
 

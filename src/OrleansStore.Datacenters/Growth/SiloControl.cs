@@ -7,8 +7,8 @@ using OrleansStore.Files.Keeping.Health;
 using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Silos;
+using OrleansStore.Service.Status;
 using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Datacenters.Growth;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Silos;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Silos;
 

@@ -75,7 +75,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         return others;
     }, cancellationToken);
 
-    /// <summary>As <see cref="Service.Routing.IStoreStatusSource.FindLatestEpochAsync"/>.</summary>
+    /// <summary>As <see cref="IStoreStatusSource.FindLatestEpochAsync"/>.</summary>
     public async ValueTask<Epoch> FindLatestEpochAsync()
     {
         var epochs = await silo.AskEpochsAsync();

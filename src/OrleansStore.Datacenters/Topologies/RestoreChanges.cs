@@ -1,7 +1,6 @@
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Topologies;

@@ -5,7 +5,6 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
 

@@ -1,6 +1,6 @@
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Service.Routing;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Embedded.Tests.Silos;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Service.Peers;
-using OrleansStore.Service.Routing;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Tests.Routing;
 

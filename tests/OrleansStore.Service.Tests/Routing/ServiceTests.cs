@@ -5,6 +5,7 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Status;
 using static OrleansStore.Service.Tests.Routing.RouterFixture;
 
 namespace OrleansStore.Service.Tests.Routing;

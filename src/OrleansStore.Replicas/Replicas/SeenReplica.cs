@@ -1,4 +1,4 @@
-using OrleansStore.Service.Routing;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Replicas;
 

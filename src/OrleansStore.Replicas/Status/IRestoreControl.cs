@@ -1,7 +1,6 @@
 using OrleansStore.Placement;
-using OrleansStore.Service.Status;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Status;
 
 /// <summary>The changes of the topology that a restore makes. Each completes when a majority of the datacenters has adopted it.</summary>
 internal interface IRestoreControl

@@ -5,6 +5,7 @@ using OrleansStore.Service.Admission;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing.Routes;

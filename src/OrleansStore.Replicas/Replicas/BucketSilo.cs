@@ -19,8 +19,8 @@ using OrleansStore.Service.Replicas.Positions;
 using OrleansStore.Service.Replicas.Resources;
 using OrleansStore.Service.Replicas.Snapshots;
 using OrleansStore.Service.Replicas.Turns;
-using OrleansStore.Service.Routing;
 using OrleansStore.Service.Silos;
+using OrleansStore.Service.Status;
 using OrleansStore.Service.Wire;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
@@ -413,7 +413,7 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     /// <inheritdoc/>
     public ValueTask<StopAdvice> AdviseStopAsync() => _parts.StopAdvisor.AdviseAsync();
 
-    /// <inheritdoc cref="IStoreService.PrepareToStop"/>
+    /// <inheritdoc/>
     /// <remarks>Has no effect in a datacenter of several silos, which keeps running without this one.</remarks>
     public void PrepareToStop() => _parts.PositionResponder.IsLeaving = !Gate.IsShared;
 

@@ -7,6 +7,7 @@ using OrleansStore.Service.Engine;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Routing.Routes;
+using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing;

@@ -12,6 +12,7 @@ using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Scans;
 using OrleansStore.Service.Routing.Transactions;
 using OrleansStore.Service.Routing.Writes;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 

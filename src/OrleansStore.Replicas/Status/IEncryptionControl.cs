@@ -1,6 +1,4 @@
-using OrleansStore.Service.Status;
-
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Status;
 
 /// <summary>The engine port for the encryption at rest of this datacenter. Safe for concurrent use.</summary>
 internal interface IEncryptionControl

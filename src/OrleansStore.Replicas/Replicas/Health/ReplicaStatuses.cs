@@ -5,7 +5,7 @@ using OrleansStore.Service.Replicas.Cluster;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Moves;
 using OrleansStore.Service.Replicas.Resources;
-using OrleansStore.Service.Routing;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Replicas.Health;
 

@@ -2,10 +2,9 @@ using System.Collections.Immutable;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Silos;
-using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Status;
 
 /// <summary>The engine port for the status and administration of this datacenter.</summary>
 /// <remarks>No member wakes a bucket. Safe for concurrent use.</remarks>
@@ -55,27 +54,27 @@ public interface IStoreStatusSource
     /// <returns>A lookup by bucket. It returns null if the datacenter has no replica of the bucket, or the process that may host it does not respond.</returns>
     ValueTask<Func<BucketId, LocalReplicaStatus?>> FindReplicasAsync();
 
-    /// <summary>As <see cref="Requests.VersionRequest"/>.</summary>
+    /// <summary>Describes the releases that run the store, and the feature level of its data.</summary>
     ValueTask<StoreVersion> GetVersionAsync() => throw new StoreException(ErrorCode.Unavailable, "This engine does not report its version.");
 
-    /// <summary>As <see cref="Requests.FinalizeUpgradeRequest"/>.</summary>
+    /// <summary>Raises the feature level of the data now.</summary>
     ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) => GetVersionAsync();
 
-    /// <summary>As <see cref="Requests.TopologyRequest"/>.</summary>
+    /// <summary>Describes the datacenters, and the progress of their last change.</summary>
     ValueTask<TopologyStatus> GetTopologyAsync() => throw new StoreException(ErrorCode.Unavailable, "This engine does not report its topology.");
 
-    /// <summary>As <see cref="Requests.ChangeDatacenterRequest"/>.</summary>
+    /// <summary>Adds, changes, drains or removes a datacenter.</summary>
     ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken) => GetTopologyAsync();
 
     /// <summary>Queries the datacenters for the latest topology epoch. It covers every topology change that was acknowledged before the call.</summary>
     /// <exception cref="StoreException">Too few have answered to know; transient.</exception>
     ValueTask<Epoch> FindLatestEpochAsync() => new(Epoch.None);
 
-    /// <summary>As <see cref="Requests.PutKeyspaceRequest"/>.</summary>
+    /// <summary>Creates a keyspace, or changes its policy.</summary>
     ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken) =>
         throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
 
-    /// <summary>As <see cref="Requests.DeleteKeyspaceRequest"/>.</summary>
+    /// <summary>Deletes a keyspace.</summary>
     ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) =>
         throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
 
@@ -83,10 +82,10 @@ public interface IStoreStatusSource
     internal ValueTask DeleteKeyspaceAsync(string name, bool destroysLockedFiles, CancellationToken cancellationToken) =>
         DeleteKeyspaceAsync(name, cancellationToken);
 
-    /// <summary>Finds out whether this datacenter may be stopped now, as <see cref="Requests.StopAdviceRequest"/>.</summary>
+    /// <summary>Finds out whether this datacenter may be stopped now.</summary>
     ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This engine gives no stop advice."));
 
-    /// <summary>As <see cref="IStoreService.PrepareToStop"/>.</summary>
+    /// <summary>Marks this datacenter as about to stop, so that no other is advised that it may stop too.</summary>
     void PrepareToStop()
     {
         // Without a report no other datacenter counts on this one.
