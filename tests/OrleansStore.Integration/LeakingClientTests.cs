@@ -60,7 +60,8 @@ public sealed class LeakingClientTests : IDisposable
     [LinuxFact]
     public async Task Tables_TakeOnlyAShare_OfTheOpenFiles()
     {
-        await using var run = SiloRun.WithDescriptors(1024, _folder.Path, $"--http-port 0 --peer-port {FreePorts.Take(Cluster.Size)} --memory-limit 384M");
+        await using var run = SiloRun.WithDescriptors(
+            1024, _folder.Path, $"--http-port 0 --peer-port {FreePorts.Take(Cluster.Size)} --memory-limit 384M --buckets 64");
         using var client = new StoreClient((await run.ReadyAsync(Cluster.Size))[0]);
         var value = new string('x', 100_000);
         for (var i = 0; i < 600; i++)
