@@ -82,7 +82,7 @@ public sealed partial class HttpStore
     /// <param name="options">The deadline of each request; null for the default one.</param>
     /// <param name="cancellationToken">Ends the waiting. Buckets that have advanced stay so.</param>
     /// <returns>The lowest revision of the buckets.</returns>
-    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/> below feature level 3; or a bucket did not answer before the deadline.</exception>
+    /// <exception cref="StoreException">A bucket did not answer before the deadline.</exception>
     public ValueTask<Revision> AdvanceRevisionsAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
         _transport.ExecuteAsync(new Request.AdvanceRevisions(options), cancellationToken);
 

@@ -112,7 +112,7 @@ public sealed class StoreBackups
 
     /// <summary>Sets the schedule of a target.</summary>
     /// <param name="target">The target.</param>
-    /// <param name="every">The time between two backups, from 10 seconds to 30 days. Less than a minute needs feature level 7.</param>
+    /// <param name="every">The time between two backups, from 10 seconds to 30 days.</param>
     /// <param name="keep">The retention, such as <c>24h,14d,8w</c>: all backups of 24 hours, daily ones of 14 days, and weekly ones of 8 weeks.</param>
     /// <param name="cancellationToken">Cancels the call. The schedule may still be set.</param>
     public async ValueTask SetScheduleAsync(string target, TimeSpan every, string keep, CancellationToken cancellationToken = default) =>

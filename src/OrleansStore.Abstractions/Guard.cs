@@ -71,7 +71,7 @@ public sealed partial class Guard
     /// <summary>The deadline of <see cref="GuardKind.Before"/>.</summary>
     internal WallTime Deadline { get; private init; }
 
-    /// <summary>The applied time of the key's bucket is before a deadline. It needs feature level 3.</summary>
+    /// <summary>The applied time of the key's bucket is before a deadline.</summary>
     /// <remarks>
     /// A transaction over several buckets checks it in the vote, and may commit after the deadline. Linearizable reads of its keys wait until then.
     /// </remarks>

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansStore;
 
-/// <summary>The terms of a lease whose records are all in its own bucket, as etcd's leases and Consul's sessions are. It needs feature level 3.</summary>
+/// <summary>The terms of a lease whose records are all in its own bucket, as etcd's leases and Consul's sessions are.</summary>
 /// <remarks>
 /// <para>Unlike an ordinary lease it takes a revision only if its end changes records, and its id may be used again. Its record has this value:</para>
 /// <code>

@@ -112,7 +112,7 @@ public sealed partial class Operation
     /// <summary>Whether the content that the former record owned gets another owner, so that the bucket writes no trash entry for it.</summary>
     internal bool HandsOver { get; private set; }
 
-    /// <summary>Returns a copy with <see cref="HandsOver"/>. The transaction must compare the revision of the record. It needs feature level 3.</summary>
+    /// <summary>Returns a copy with <see cref="HandsOver"/>. The transaction must compare the revision of the record.</summary>
     /// <exception cref="InvalidOperationException">The operation is neither a put nor a delete.</exception>
     internal Operation HandingOver()
     {
@@ -129,7 +129,7 @@ public sealed partial class Operation
     /// <summary>Whether the deletion of a name adds a delete marker in a versioned directory even if there is no file, as S3 requires.</summary>
     internal bool AlwaysMarks { get; private set; }
 
-    /// <summary>Creates a deletion with <see cref="AlwaysMarks"/>. It needs feature level 6, below which every deletion of a name acts so.</summary>
+    /// <summary>Creates a deletion with <see cref="AlwaysMarks"/>. In log entries below feature level 6, every deletion of a name acts so.</summary>
     internal static Operation MarkDeleted(StoreKey name)
     {
         var delete = Delete(name);

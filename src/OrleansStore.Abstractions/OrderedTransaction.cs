@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore;
 
-/// <summary>An atomic request for one bucket, whose steps run in order and see the changes of earlier steps. It needs feature level 3. Immutable.</summary>
+/// <summary>An atomic request for one bucket, whose steps run in order and see the changes of earlier steps. Immutable.</summary>
 /// <remarks>All changes share one revision. If a step fails, nothing changes. The remaining steps are still tried, to report all failures.</remarks>
 internal sealed class OrderedTransaction
 {

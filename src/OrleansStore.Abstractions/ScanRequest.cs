@@ -92,12 +92,12 @@ public sealed class ScanRequest
     /// <summary>The point in time to read at; by default the present. Reads of the past require <see cref="ReadConsistency.Linearizable"/>.</summary>
     public ReadMoment Moment { get; init; }
 
-    /// <summary>Whether the page of a bucket carries <see cref="PageTotals"/>. It needs feature level 3.</summary>
+    /// <summary>Whether the page of a bucket carries <see cref="PageTotals"/>.</summary>
     internal bool IncludeTotals { get; init; }
 
     /// <summary>
     /// Keys that are equal up to the first delimiter after <see cref="Prefix"/> form a group, which a page shows as one of its records. Empty for no groups.
-    /// It has at most <see cref="StoreLimits.MaxKeyBytes"/> bytes, and needs feature level 3.
+    /// It has at most <see cref="StoreLimits.MaxKeyBytes"/> bytes.
     /// </summary>
     internal ReadOnlyMemory<byte> Delimiter
     {
@@ -110,7 +110,7 @@ public sealed class ScanRequest
     }
 
     /// <summary>
-    /// Whether the page begins with the highest key. The position of the next page is then its highest key, inclusive. It needs feature level 6, and applies
+    /// Whether the page begins with the highest key. The position of the next page is then its highest key, inclusive. It applies
     /// only to the default namespace without a <see cref="Delimiter"/>.
     /// </summary>
     internal bool IsDescending

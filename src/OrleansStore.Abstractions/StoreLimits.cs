@@ -60,7 +60,7 @@ public static class StoreLimits
     /// <summary>The shortest time to live of a lease: a new leader is found in about a second.</summary>
     public static readonly TimeSpan MinLeaseTimeToLive = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest time to live of a lease: 100 years of 365 days. More than one day needs feature level 3.</summary>
+    /// <summary>The longest time to live of a lease: 100 years of 365 days.</summary>
     public static readonly TimeSpan MaxLeaseTimeToLive = TimeSpan.FromDays(36_500);
 
     /// <summary>The maximum number of leases that one request keeps alive.</summary>

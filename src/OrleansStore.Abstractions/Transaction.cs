@@ -8,8 +8,7 @@ namespace OrleansStore;
 /// </summary>
 /// <remarks>
 /// <para>Put, delete, compare-and-set and put-if-absent are its short forms. Guards and reads see the state before the operations. Immutable.</para>
-/// <para>The keys of each range must share a partition key, unless the keyspace has one bucket. A <see cref="KeyRange"/> needs feature level 3. Level 4 is
-/// needed to combine it with increments, locks, files or other buckets, and for a second branch over several buckets.</para>
+/// <para>The keys of each range must share a partition key, unless the keyspace has one bucket.</para>
 /// </remarks>
 public sealed class Transaction
 {
@@ -121,12 +120,12 @@ public sealed class Transaction
     /// <summary>Whether it uses locks, leases, files or the steps of an extended transaction.</summary>
     public bool NeedsCoordination => UsesLocks || UsesLeases || IsExtended || UsesFiles;
 
-    /// <summary>Whether it has a key, guard or mark that belongs to files, and so needs feature level 3.</summary>
+    /// <summary>Whether it has a key, guard or mark that belongs to files.</summary>
     internal bool UsesFiles { get; }
 
     /// <summary>
     /// Whether it has a <see cref="KeyRange"/>, wide flags or a range deletion among other steps, or is a share of such a transaction. It then has the limits
-    /// of an <see cref="OrderedTransaction"/>, and its stored form needs feature level 4.
+    /// of an <see cref="OrderedTransaction"/>.
     /// </summary>
     internal bool UsesRanges { get; }
 

@@ -12,7 +12,7 @@ internal sealed record VersionRule(
     public const int MaxYears = 100;
     public const int MaxDays = 365 * MaxYears;
 
-    /// <summary>Whether buckets refuse new versions, because the directory and its lock are being deleted. It needs feature level 6.</summary>
+    /// <summary>Whether buckets refuse new versions, because the directory and its lock are being deleted.</summary>
     public bool IsClosing { get; init; }
 
     public bool IsValid() => !(IsLocked ? IsSuspended : IsClosing) && Enum.IsDefined(DefaultMode)

@@ -19,7 +19,7 @@ public sealed record WatchRequest
 
     /// <summary>The first revision to deliver, which may be in the future; <see cref="Revision.None"/> to start from now.</summary>
     /// <remarks>
-    /// A revision belongs to one bucket, so the keys must share a partition key, or the keyspace must have one bucket. It needs feature level 3, cannot be
+    /// A revision belongs to one bucket, so the keys must share a partition key, or the keyspace must have one bucket. It cannot be
     /// combined with <see cref="Initial"/>, and is ignored if <see cref="From"/> is set. If the history no longer has the revision, the watch ends with
     /// <see cref="WatchEventKind.Compacted"/> before any change.
     /// </remarks>

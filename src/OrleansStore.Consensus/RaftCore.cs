@@ -194,10 +194,10 @@ public sealed class RaftCore
         set => _parts.Outbox.ForgetfulMember = value;
     }
 
-    /// <summary>The offers of a leader. Only releases from data level 4 on know their message.</summary>
+    /// <summary>The offers of a leader.</summary>
     internal Leadership.CommitOfferer Offers => _parts.Offers;
 
-    /// <summary>The lease of a follower. It needs data level 4, and a follower that wants one must not be parked.</summary>
+    /// <summary>The lease of a follower. A follower that wants one must not be parked.</summary>
     internal Leases.ReadLease ReadLease => _parts.ReadLease;
 
     /// <summary>The role changes, for tests of single transitions.</summary>
@@ -525,7 +525,7 @@ public sealed class RaftCore
         return _parts.Reads.Bounds;
     }
 
-    /// <summary>As <see cref="ReadIndex"/>, for a follower that serves the read itself. Its term can save the leader a round. It needs data level 4.</summary>
+    /// <summary>As <see cref="ReadIndex"/>, for a follower that serves the read itself. Its term can save the leader a round.</summary>
     /// <returns>The id of the result, which no earlier instance of this replica has used; null if no leader is known.</returns>
     internal ulong? ReadIndexAsFollower(MonotonicTime now, ulong sequence)
     {

@@ -167,11 +167,11 @@ internal static class StoreRoutes
         each.Get("/v1/split", "getSplit", SplitHandler.ReadAsync, "Shows the progress of a keyspace's split, and when it splits by itself.")
             .Returns<SplitAnswer>();
         each.Post("/v1/split", "splitKeyspace", SplitHandler.OrderAsync, "Starts to split the buckets of a keyspace.")
-            .WithDescription("The split continues in the background. Safe to repeat. Needs feature level 4.")
+            .WithDescription("The split continues in the background. Safe to repeat.")
             .With(Number("buckets", "Required: the new number of buckets, a power of two.", 1), Flag("dry-run", "Checks the split, but changes nothing."))
             .Returns<SplitAnswer>().Fails(DiskFull, OutcomeUnknown);
         each.Post("/v1/revisions/advance", "advanceRevisions", RevisionsHandler.AdvanceAsync, "Advances the revisions of a keyspace after a restore.")
-            .WithDescription("Raises the revisions of up to 128 buckets to the Unix time in microseconds. Safe to repeat. Needs feature level 3.")
+            .WithDescription("Raises the revisions of up to 128 buckets to the Unix time in microseconds. Safe to repeat.")
             .With(Number("to", "For a keyspace with one bucket: raises its revision to this one, and marks all earlier ones as compacted.", 0))
             .With(Number("cursor", "`next` of the previous response.", 0)).Returns<RevisionsAnswer>().Fails(CrossBucket);
         each.Get("/v1/front-records", "listFrontRecords", FrontRecordHandler.ListAsync, "Exports the records that the Consul front keeps for itself.")

@@ -14,7 +14,7 @@ public sealed record KeyspaceRules
     /// <summary>Whether a write waits for all voters that keep up, and not only for a majority.</summary>
     public bool AwaitsAllVoters { get; init; }
 
-    /// <summary>Whether each full replica serves linearizable reads under a read lease. It needs feature level 4.</summary>
+    /// <summary>Whether each full replica serves linearizable reads under a read lease.</summary>
     internal bool ReadsLocally { get; init; }
 
     /// <summary>The time to live of records that are written with neither a time to live nor a lease, in whole milliseconds.</summary>

@@ -108,7 +108,7 @@ public sealed partial class Topology
     internal RestoreMark? FindRestore(string name) =>
         name == Keyspace.DefaultName ? FindRestore(KeyspaceId.Default) : FindKeyspace(name) is { } found ? FindRestore(found.Id) : null;
 
-    /// <summary>Adds a mark to a topology that has not been proposed yet, and keeps its epoch. The result needs feature level 3.</summary>
+    /// <summary>Adds a mark to a topology that has not been proposed yet, and keeps its epoch.</summary>
     internal Topology AmendWithRestore(RestoreMark mark) => new(
         Epoch, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals,
         KeyspaceSet with { Restores = [.. Restores.Add(mark).OrderBy(static each => each.Keyspace.Value)] }, AccessMode, SiloTable);
@@ -128,7 +128,7 @@ public sealed partial class Topology
     /// <summary>Whether a keyspace has one bucket for ever, so that the changes of all its keys have one order.</summary>
     internal bool HasOneOrder(KeyspaceId keyspace) => FoundingCountOf(keyspace).Value == 1 && !SplitPlanOf(keyspace).Grows;
 
-    /// <summary>Changes a plan in a topology that has not been proposed yet, and keeps its epoch. The result needs feature level 4.</summary>
+    /// <summary>Changes a plan in a topology that has not been proposed yet, and keeps its epoch.</summary>
     /// <exception cref="ArgumentException">The store would have too many buckets.</exception>
     internal Topology AmendWithPlan(KeyspaceId keyspace, SplitPlan plan)
     {

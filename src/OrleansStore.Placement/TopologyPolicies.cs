@@ -16,7 +16,7 @@ internal static class TopologyPolicies
         topology.FindKeyspace(keyspace) is { State: KeyspaceState.Active } found && topology.FindRestore(found.Id)?.Epoch != found.Changed
         && found.Rules.Versions.HasLock;
 
-    /// <summary>Makes the topology of the next epoch with other rules for the default keyspace. The result needs feature level 5.</summary>
+    /// <summary>Makes the topology of the next epoch with other rules for the default keyspace.</summary>
     public static Topology WithDefaultRules(this Topology topology, KeyspaceRules rules) =>
         topology.With(topology.KeyspaceSet with { Default = (rules, topology.Epoch.Next) });
 }

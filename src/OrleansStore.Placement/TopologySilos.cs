@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Placement;
 
-/// <summary>Finds and changes the silos of a topology. Each change returns the topology of the next epoch, which needs feature level 4.</summary>
+/// <summary>Finds and changes the silos of a topology. Each change returns the topology of the next epoch.</summary>
 /// <remarks>
 /// A larger store would need links only between Raft peers, another encoding of sets, epochs that silos fetch, and watch tokens for more than 2,048 buckets.
 /// </remarks>

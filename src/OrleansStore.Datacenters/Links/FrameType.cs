@@ -18,16 +18,16 @@ internal enum FrameType : byte
     /// <summary>An updated hello, for example after a store was formed while the connection was open. Sent on control connections.</summary>
     Identity = 5,
 
-    /// <summary>The sender's view of both sides' histories. Sent on control connections, to peers of feature level 2 or later.</summary>
+    /// <summary>The sender's view of both sides' histories. Sent on control connections.</summary>
     History = 6,
 
     /// <summary>
-    /// The feature levels that the sender's program supports and its data need. Sent on control connections, to peers of feature level 3 or later.
+    /// The feature levels that the sender's program supports and its data need. Sent on control connections.
     /// </summary>
     Release = 7,
 
     /// <summary>
-    /// The sender's state of the register through which the topology is agreed. Sent on control connections, to peers of feature level 3 or later.
+    /// The sender's state of the register through which the topology is agreed. Sent on control connections.
     /// </summary>
     Topology = 8,
 

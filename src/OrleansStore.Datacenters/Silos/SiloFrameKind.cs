@@ -13,23 +13,20 @@ internal enum SiloFrameKind : byte
     Report = 3,
 
     /// <summary>
-    /// The sender's resource pressure, for the silo that holds the links: 4 bytes, <see cref="Service.Peers.DatacenterCondition"/>. Sent only to silos whose
-    /// report announces feature level 2 or later.
+    /// The sender's resource pressure, for the silo that holds the links: 4 bytes, <see cref="Service.Peers.DatacenterCondition"/>.
     /// </summary>
     Condition = 4,
 
     /// <summary>
-    /// The highest feature level of data that the sender knows, for the silo that holds the links: 2 bytes. Only to silos whose report announces feature level
-    /// 3 or later.
+    /// The highest feature level of data that the sender knows, for the silo that holds the links: 2 bytes.
     /// </summary>
     Support = 5,
 
-    /// <summary>A <see cref="SiloNotice"/>, for the silo that holds the links. Only to silos whose report announces feature level 3 or later.</summary>
+    /// <summary>A <see cref="SiloNotice"/>, for the silo that holds the links.</summary>
     Notice = 6,
 
     /// <summary>
-    /// Asks the silo that holds the links to raise the feature level of the data now. The payload is empty. Sent only to silos whose report announces feature
-    /// level 3 or later.
+    /// Asks the silo that holds the links to raise the feature level of the data now. The payload is empty.
     /// </summary>
     Rise = 7,
 }

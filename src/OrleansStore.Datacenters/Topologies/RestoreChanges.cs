@@ -5,7 +5,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Topologies;
 
-/// <summary>Marks keyspaces as being restored, and opens them again. Both engines use it. The caller ensures that the store has feature level 3.</summary>
+/// <summary>Marks keyspaces as being restored, and opens them again. Both engines use it.</summary>
 internal sealed class RestoreChanges(BucketSilo silo, IDatacenterUplink uplink, FollowedTopology followed, TimeProvider time) : IRestoreControl
 {
     private readonly TopologyAgreement _agreement = new(silo, uplink, followed, time);

@@ -6,7 +6,7 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>Encodes and decodes the payloads of a backup's cut. They require feature level 4.</summary>
+/// <summary>Encodes and decodes the payloads of a backup's cut.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)

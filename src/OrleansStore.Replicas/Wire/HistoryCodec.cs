@@ -6,7 +6,7 @@ using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>Encodes and decodes history requests and their responses. Requires feature level 3.</summary>
+/// <summary>Encodes and decodes history requests and their responses.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)

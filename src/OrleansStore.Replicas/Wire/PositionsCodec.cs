@@ -5,7 +5,7 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>Encodes and decodes the query for the log positions of a datacenter's replicas, and its multi-part response. Requires feature level 2.</summary>
+/// <summary>Encodes and decodes the query for the log positions of a datacenter's replicas, and its multi-part response.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader); the bucket of the header is 0 and means nothing

@@ -14,7 +14,7 @@ internal enum ReplyKind : byte
     NotSent = 5,
     Lost = 6,
 
-    /// <summary>A response from the change history. Requires feature level 3.</summary>
+    /// <summary>A response from the change history.</summary>
     History = 7,
 
     /// <summary>The answer to a <see cref="RequestKind.Part"/>.</summary>

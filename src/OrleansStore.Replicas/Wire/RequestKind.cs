@@ -13,21 +13,21 @@ internal enum RequestKind : byte
     /// <summary>A write whose rejection is to be remembered.</summary>
     RememberedWrite = 5,
 
-    /// <summary>A read of the change history. Requires feature level 3.</summary>
+    /// <summary>A read of the change history.</summary>
     History = 6,
 
-    /// <summary>A prepare or resolve command of a transaction over several buckets. Requires feature level 3.</summary>
+    /// <summary>A prepare or resolve command of a transaction over several buckets.</summary>
     Part = 7,
 
-    /// <summary>A read-only transaction. Requires feature level 3.</summary>
+    /// <summary>A read-only transaction.</summary>
     Query = 8,
 
-    /// <summary>A prefix to the kind of a write or transaction part whose keyspace has used up its quota. Requires feature level 3.</summary>
+    /// <summary>A prefix to the kind of a write or transaction part whose keyspace has used up its quota.</summary>
     OverQuota = 9,
 
-    /// <summary>As <see cref="OverQuota"/>, which it precedes if both apply, for the quota on the size of files. Requires feature level 4.</summary>
+    /// <summary>As <see cref="OverQuota"/>, which it precedes if both apply, for the quota on the size of files.</summary>
     OverFileQuota = 10,
 
-    /// <summary>A read of the state that is retained for a backup. Requires feature level 4.</summary>
+    /// <summary>A read of the state that is retained for a backup.</summary>
     Cut = 11,
 }

@@ -24,18 +24,18 @@ public enum WireKind : byte
     /// <summary>The heartbeats of many buckets, or the answers to them: <see cref="HeartbeatsCodec"/>.</summary>
     Heartbeats = 7,
 
-    /// <summary>A query for the log positions of a datacenter's replicas: <see cref="PositionsCodec"/>. Requires feature level 2.</summary>
+    /// <summary>A query for the log positions of a datacenter's replicas: <see cref="PositionsCodec"/>.</summary>
     PositionsQuestion = 8,
 
-    /// <summary>One part of the response to a position query: <see cref="PositionsCodec"/>. Requires feature level 2.</summary>
+    /// <summary>One part of the response to a position query: <see cref="PositionsCodec"/>.</summary>
     Positions = 9,
 
-    /// <summary>A step of a backup's cut, for all silos of the datacenter: <see cref="CutCodec"/>. Requires feature level 4.</summary>
+    /// <summary>A step of a backup's cut, for all silos of the datacenter: <see cref="CutCodec"/>.</summary>
     Cut = 10,
 
-    /// <summary>A call to a silo as a whole, or its reply. Requires feature level 5.</summary>
+    /// <summary>A call to a silo as a whole, or its reply.</summary>
     SiloCall = 11,
 
-    /// <summary>The load of a silo on a keyspace, for all silos of the datacenter: <see cref="LoadReportCodec"/>. Requires data of level 4.</summary>
+    /// <summary>The load of a silo on a keyspace, for all silos of the datacenter: <see cref="LoadReportCodec"/>.</summary>
     Load = 12,
 }

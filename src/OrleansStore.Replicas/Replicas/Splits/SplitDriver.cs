@@ -28,7 +28,7 @@ internal sealed class SplitDriver(SplitServices services, SiloCalls calls, Clust
 
     // Large buckets are divided one at a time, because each needs its size again on the disk.
     private const long LargeBytes = 64 << 20;
-    // Voters of release 0.4 answer at once if they are not ready.
+
     private static readonly TimeSpan CallPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
