@@ -9,7 +9,9 @@ internal static class TopologyComparison
     public static IReadOnlyList<string> Differences(Topology stored, Topology configured)
     {
         List<string> differences = [];
-        Compare("bucket count", Buckets(stored), Buckets(configured));
+
+        // Settings without a count accept any. Another silo on the same database may have stored one since they were read.
+        Compare("bucket count", Buckets(stored), Buckets(configured.DefaultGrows ? stored : configured));
         Compare("primary datacenter", Primary(stored), Primary(configured));
         Compare("replication factor", $"{stored.Goal.ReplicationFactor}", $"{configured.Goal.ReplicationFactor}");
         Compare("datacenters", Datacenters(stored), Datacenters(configured));

@@ -59,6 +59,9 @@ public sealed class SiloPairs : IAsyncDisposable
     public static IEnumerable<(int Datacenter, int Silo)> All() =>
         Enumerable.Range(0, Datacenters).SelectMany(datacenter => Enumerable.Range(0, Silos).Select(silo => (datacenter, silo)));
 
+    /// <summary>The count in the settings of the silos that start from now on.</summary>
+    public int? BucketSetting { get; set; } = Buckets;
+
     /// <summary>What all silos say.</summary>
     internal MessageLog Log { get; } = new();
 
@@ -187,7 +190,7 @@ public sealed class SiloPairs : IAsyncDisposable
             Datacenter = name ?? Name(datacenter),
             Postgres = _databases[datacenter],
             Security = _security(name ?? Name(datacenter)),
-            BucketCount = Buckets,
+            BucketCount = BucketSetting,
             Buckets = _buckets,
             Blocks = _blocks?.Invoke(datacenter, silo) ?? new BlockOptions(),
             Remotes = Enumerable.Range(0, Datacenters).Where(other => other != datacenter).ToDictionary(Name, GatewaysOf),

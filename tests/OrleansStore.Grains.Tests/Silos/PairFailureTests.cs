@@ -134,6 +134,24 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         }
     }
 
+    [PostgresFact]
+    public async Task WipedDatabase_TakesTheBucketCountOfItsStore_InBothSilos()
+    {
+        await using var pairs = await SiloPairs.StartAsync();
+        var keys = Enumerable.Range(0, 32).Select(static number => $"key-{number}").ToList();
+        await Task.WhenAll(keys.Select(async key => await pairs.Store(0, 0).PutTextAsync(key, key)));
+
+        pairs.BucketSetting = null;
+        await pairs.WipeAsync(1);
+        await JoinedAsync(pairs);
+
+        for (var silo = 0; silo < SiloPairs.Silos; silo++)
+        {
+            Assert.Equal(SiloPairs.Buckets, pairs.Engine(1, silo).Datacenter.BucketCount);
+            Assert.Equal(keys, await Task.WhenAll(keys.Select(async key => await pairs.Store(1, silo).GetTextAsync(key))));
+        }
+    }
+
     [PostgresFact, Trait("Category", "Long")]
     public async Task Holder_GivesTheLinksUp_WhenItCannotWriteWhatItLearns_AndLearnsItOnceItCan()
     {
