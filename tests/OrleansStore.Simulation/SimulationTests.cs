@@ -17,6 +17,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public Task Store_KeepsItsPromises_WhenEverythingFails() => RunSeedsAsync(SeedRange.Read(2, 1));
 
     // This seed fails a table read while a list of file contents takes its views. The views that it had taken before kept their pins.
+    // It also deposes a leader whose snapshot transfer waits for a slot, so that the newest snapshot is from a later term than the offer.
     [Fact, Trait("Category", "Simulation"), Trait("Category", "Slow")]
     public Task List_ReleasesItsPins_IfAViewFails() => RunSeedsAsync(SeedRange.Of([9_402_240]));
 

@@ -74,9 +74,9 @@ internal sealed class SnapshotSender(
             var snapshot = source.Sendable;
             try
             {
-                // A snapshot from after a split needs a new decision on whether the receiver may have it.
+                // A snapshot from after a split, or from a later term, needs a new decision on whether the receiver may have it.
                 await using var reader = unsaved is not null ? OutgoingSnapshot.Of(storage.Opened, source.Bucket, unsaved)
-                    : snapshot is not null && source.Splits == splits ? await OutgoingSnapshot.CreateAsync(storage.Opened, snapshot)
+                    : snapshot?.Metadata.Term <= message.Term && source.Splits == splits ? await OutgoingSnapshot.CreateAsync(storage.Opened, snapshot)
                     : null;
                 snapshot = reader?.Descriptor;
                 isDelivered = reader is not null && await SendAsync(source.Bucket, peer, reader, sending);
