@@ -126,6 +126,27 @@ public sealed class StoredModeTests : IDisposable
     }
 
     [Fact]
+    public void WipedDatacenter_RefusesAnonymousRequests_ThatWaitedForTheBucketCount()
+    {
+        Set(AccessMode.On);
+        Datacenters.Configure(3, static own => own with { BucketCount = null });
+        Datacenters.Cut(3);
+        Datacenters.Replace(3);
+        RunUntil(() => Datacenters.Find(3) is not null);
+        Assert.Equal(AccessMode.Off, _store.AccessOf(3).Mode);
+        var early = _store.Start(_store.Anonymous, Put("early"), through: 3, timeout: TimeSpan.FromSeconds(40));
+        _store.RunFor(1);
+
+        Datacenters.Heal(3);
+
+        // The mode is known by then, but the table of users is not.
+        Assert.Equal(ErrorCode.AccessStale, Assert.Throws<StoreException>(() => _store.Finish(early)).Code);
+        Datacenters.AwaitReady();
+        Assert.Equal(ReadStatus.NotFound, _store.Execute(_store.Root, Get("early"), through: 3).Result.Status);
+        AssertEnforces(3);
+    }
+
+    [Fact]
     public void WipedDatacenter_HasStoredTheMode_WhenItHasJoined()
     {
         Set(AccessMode.On);

@@ -1,4 +1,6 @@
+using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
+using OrleansStore.Placement;
 using OrleansStore.Service;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
@@ -83,6 +85,16 @@ public sealed class DefaultBucketsTests
 
         store.RunUntil(
             () => store.Find(3)?.Store.NotReadyReason?.Contains($"the store was created with --buckets {setting}", StringComparison.Ordinal) == true);
+    }
+
+    [Fact]
+    public void SettingsWithoutACount_AcceptAnyStoredCount_ButACountMustMatch()
+    {
+        var draft = new TopologyDraft { Datacenters = [new Datacenter(new DatacenterId(1), "dc1")] };
+        var (growing, fixedCount) = (Topology.Create(draft with { DefaultGrows = true }), Topology.Create(draft with { BucketCount = 8 }));
+
+        Assert.Empty(TopologyComparison.Differences(stored: fixedCount, configured: growing));
+        Assert.Single(TopologyComparison.Differences(stored: growing, configured: fixedCount));
     }
 
     private static VirtualCluster CreateFilled(int? buckets)

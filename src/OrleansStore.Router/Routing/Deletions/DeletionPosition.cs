@@ -17,7 +17,7 @@ namespace OrleansStore.Service.Routing.Deletions;
 /// </remarks>
 internal sealed class DeletionPosition
 {
-    /// <summary>The largest group whose token release 0.6 can read.</summary>
+    /// <summary>The size of a group between datacenters that are close to each other.</summary>
     public const int NarrowGroup = 16;
 
     /// <summary>The largest group. Its token has 1,415 characters, which fit into a URL.</summary>
