@@ -41,7 +41,10 @@ public sealed class ProxyTests(ReplicatedStoreFixture real) : IClassFixture<Repl
     {
         const string target = "/v1/kv/a//b%2Fc/./d?ttl=1s";
         await using var server = Datacenter(ScriptedReply.Put(1, 201));
-        await using var proxy = await ReverseProxy.StartAsync(program, new Uri($"http://127.0.0.1:{FreePorts.Take()}"), server.Address, server.Address);
+
+        // A failed health check would either spare the request the dead datacenter, or end it while it is connecting there.
+        var dead = new Uri($"http://127.0.0.1:{FreePorts.Take()}");
+        await using var proxy = await ReverseProxy.StartAsync(program, checksHealth: false, dead, server.Address, server.Address);
 
         Assert.Equal(201, (await proxy.SendAsync("PUT", target, "value")).Status);
         var request = Assert.Single(server.Requests, static each => each.Target != Probe);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 
 namespace OrleansStore.Cli.Tests.Support;
 
@@ -29,14 +30,14 @@ internal sealed class ReverseProxy : IAsyncDisposable
     private readonly TestFolder _folder = new();
     private readonly Process _process;
 
-    private ReverseProxy(string program, IReadOnlyList<Uri> upstreams)
+    private ReverseProxy(string program, IReadOnlyList<Uri> upstreams, bool checksHealth)
     {
+        // One pass replaces all addresses, because a new port may begin with the digits of an old one.
         var site = ReadConfiguration(program);
-        foreach (var (port, address) in ((int[])[5101, 5102, 5103, 8080]).Zip(upstreams.Append(Address)))
-        {
-            Assert.Contains($"127.0.0.1:{port}", site);
-            site = site.Replace($"127.0.0.1:{port}", address.Authority, StringComparison.Ordinal);
-        }
+        var addresses = ((string[])["5101", "5102", "5103", "8080"]).Zip(upstreams.Append(Address)).ToDictionary();
+        Assert.All(addresses.Keys, port => Assert.Contains($"127.0.0.1:{port}", site));
+        site = Regex.Replace(site, @"127\.0\.0\.1:(510[123]|8080)", match => addresses[match.Groups[1].Value].Authority);
+        site = checksHealth ? site : site.Replace("default-server check ", "default-server ", StringComparison.Ordinal);
 
         // The machine may have no user haproxy, and only root can change to another user.
         site = site
@@ -57,10 +58,13 @@ internal sealed class ReverseProxy : IAsyncDisposable
         File.ReadAllText(Repository.PathOf(program == "nginx" ? "infra/nginx/orleansstore.conf" : "infra/haproxy/haproxy.cfg"));
 
     /// <summary>Starts the program in front of three datacenters.</summary>
-    public static async Task<ReverseProxy> StartAsync(string program, params IReadOnlyList<Uri> upstreams)
+    public static Task<ReverseProxy> StartAsync(string program, params IReadOnlyList<Uri> upstreams) => StartAsync(program, checksHealth: true, upstreams);
+
+    /// <summary>Starts the program in front of three datacenters. Without health checks, it learns of an outage only from requests.</summary>
+    public static async Task<ReverseProxy> StartAsync(string program, bool checksHealth, params IReadOnlyList<Uri> upstreams)
     {
         Assert.Equal(3, upstreams.Count);
-        var proxy = new ReverseProxy(program, upstreams);
+        var proxy = new ReverseProxy(program, upstreams, checksHealth);
         await Until.TrueAsync($"{program} listens", async () => proxy._process.HasExited || await proxy.IsListeningAsync());
         Assert.False(proxy._process.HasExited, proxy._process.HasExited ? await proxy._process.StandardError.ReadToEndAsync() : null);
         return proxy;
