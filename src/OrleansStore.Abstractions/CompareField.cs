@@ -23,4 +23,10 @@ public enum CompareField : byte
 
     /// <summary>The lease that the record belongs to. A key without a record belongs to none.</summary>
     Lease = 6,
+
+    /// <summary>The version of the collection that the bucket of a document's key enforces; <see cref="long.MaxValue"/> if it enforces none.</summary>
+    Schema = 7,
+
+    /// <summary>The number of documents that have a unique value or are about to, apart from those of the same write. A lookup returns its key.</summary>
+    Holders = 8,
 }

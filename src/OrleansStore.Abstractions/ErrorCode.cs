@@ -117,6 +117,15 @@ public enum ErrorCode
     /// <summary>A part of a backup is missing or was altered. REST: <c>backup-damaged</c>.</summary>
     BackupDamaged = 37,
 
+    /// <summary>A document would have the same value as another in a unique index.</summary>
+    DuplicateValue = 38,
+
+    /// <summary>A document does not fit the schema of its collection, or a schema is invalid.</summary>
+    InvalidDocument = 39,
+
+    /// <summary>A query names an index that is being built, has failed or was dropped. Only the first is transient.</summary>
+    IndexNotReady = 40,
+
     /// <summary>A write or fsync of the store's own files failed. The storage accepts nothing until the process is restarted.</summary>
     StorageFailed = 100,
 

@@ -24,7 +24,7 @@ public sealed partial class Guard
     /// <summary>Creates a guard that compares a numeric field of the key's record with a number. The fields of a missing record are 0.</summary>
     /// <param name="key">The key.</param>
     /// <param name="field">
-    /// The number: <see cref="CompareField.CreateRevision"/>, <see cref="CompareField.Revision"/> or <see cref="CompareField.Version"/>.
+    /// Any but <see cref="CompareField.Value"/>, <see cref="CompareField.Count"/> and <see cref="CompareField.Lease"/>.
     /// </param>
     /// <param name="op">The comparison operator.</param>
     /// <param name="number">The number to compare with.</param>
@@ -34,6 +34,8 @@ public sealed partial class Guard
         Check(op);
         return (field, op, number) switch
         {
+            (CompareField.Schema or CompareField.Holders, _, _) =>
+                new Guard(GuardKind.Compare, key, [], default) { Field = field, Operator = op, Number = number },
             (not (CompareField.CreateRevision or CompareField.Revision or CompareField.Version), _, _) =>
                 throw new ArgumentOutOfRangeException(nameof(field), field, "The field is not a numeric field of a record."),
             (_, CompareOperator.Equal, 0) or (_, CompareOperator.Less, 1) => NotExists(key),

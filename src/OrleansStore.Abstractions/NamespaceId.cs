@@ -27,6 +27,9 @@ public readonly record struct NamespaceId(uint Value)
     /// <summary>The old versions and delete markers of files, from feature level 5. Their keys are described by <see cref="VersionKeys"/>.</summary>
     internal static readonly NamespaceId Versions = new(0x9F11E5A3);
 
+    /// <summary>The records that buckets derive from documents and schemas, from feature level 9. They have no events, and no backup holds them.</summary>
+    internal static readonly NamespaceId Indexes = new(0x9F11E5A4);
+
     /// <summary>Whether this is <see cref="Files"/>, <see cref="Versions"/> or <see cref="Contents"/>.</summary>
     internal bool BelongsToFiles => HoldsFiles || this == Contents;
 

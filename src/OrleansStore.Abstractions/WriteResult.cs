@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Indexes;
 
 namespace OrleansStore;
 
@@ -49,6 +50,12 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
     /// <summary>The results of the steps of an ordered transaction that was applied or whose steps failed; otherwise null.</summary>
     internal OrderedResult? Ordered { get; init; }
 
+    /// <summary>Why a write was refused as a duplicate or as invalid; null for other results, and if the details are no longer known.</summary>
+    internal IndexRefusal? Refusal { get => _rare.Refusal; init => _rare = value == Refusal ? _rare : _rare with { Refusal = value }; }
+
+    /// <summary>The encoded claims that a write needs, or the encoded result of a step on indexes. It never leaves the store.</summary>
+    internal byte[]? IndexData { get => _rare.IndexData; init => _rare = value == IndexData ? _rare : _rare with { IndexData = value }; }
+
     /// <summary>Compares all members, the outcomes one by one.</summary>
     public bool Equals(WriteResult? other) =>
         other is not null &&
@@ -62,6 +69,8 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
         Memory == other.Memory &&
         ExpiresAt == other.ExpiresAt &&
         Ordered == other.Ordered &&
+        Refusal == other.Refusal &&
+        IndexData.AsSpan().SequenceEqual(other.IndexData) &&
         Operations.AsSpan().SequenceEqual(other.Operations.AsSpan()) &&
         Steps.AsSpan().SequenceEqual(other.Steps.AsSpan());
 
@@ -84,5 +93,9 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
         public MemoryUsage? Memory { get; init; }
 
         public WallTime? ExpiresAt { get; init; }
+
+        public IndexRefusal? Refusal { get; init; }
+
+        public byte[]? IndexData { get; init; }
     }
 }

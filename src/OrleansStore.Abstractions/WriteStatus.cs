@@ -85,4 +85,13 @@ public enum WriteStatus : byte
 
     /// <summary>A keyspace of the transaction is being deleted. Nothing changed.</summary>
     KeyspaceDeleting = 22,
+
+    /// <summary>A document would have the same value as another in a unique index. Nothing changed.</summary>
+    DuplicateValue = 23,
+
+    /// <summary>A document does not fit the schema of its collection, or a schema is invalid. Nothing changed.</summary>
+    InvalidDocument = 24,
+
+    /// <summary>The write gains unique values that the router must first claim in other buckets. Nothing changed. Callers never get this status.</summary>
+    ClaimsNeeded = 25,
 }

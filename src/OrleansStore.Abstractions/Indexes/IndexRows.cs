@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+
+namespace OrleansStore.Indexes;
+
+/// <summary>Finds the values that a document has for the members of an index. This is a stored format.</summary>
+/// <remarks>An array gives a row for each element. Members of one array stay together by element, and those of different arrays are crossed.</remarks>
+internal sealed class IndexRows
+{
+    private readonly ImmutableArray<IndexMember> _members;
+    private readonly Node _root;
+
+    public IndexRows(ImmutableArray<IndexMember> members)
+    {
+        _members = members;
+        _root = CreateNode("", [.. Enumerable.Range(0, members.Length)], depth: 0);
+    }
+
+    /// <summary>Passes each row to a function, until that returns false. An undefined element stands for null, and the array is reused.</summary>
+    /// <returns>Why the document does not have the shape of the paths; null if it does.</returns>
+    public string? Visit(JsonElement document, Func<JsonElement[], bool> accept)
+    {
+        var walk = new Walk(_members, accept);
+        walk.Continue(new Pending(_root, document, IsOmitted: false, Next: null));
+        return walk.Problem;
+    }
+
+    private Node CreateNode(string name, int[] members, int depth) => new(
+        name,
+        members,
+        [.. members.Where(member => _members[member].Path.Length == depth)],
+        [.. members.Where(member => _members[member].Path.Length > depth).GroupBy(member => _members[member].Path[depth])
+            .Select(same => CreateNode(same.Key, [.. same], depth + 1))]);
+
+    /// <summary>A name in the paths, with all members that pass through it, those that end there, and the names that follow.</summary>
+    private sealed record Node(string Name, int[] Members, int[] Ends, Node[] Children);
+
+    /// <summary>A list of the values that the current row has yet to visit.</summary>
+    private sealed record Pending(Node Node, JsonElement Value, bool IsOmitted, Pending? Next);
+
+    private sealed class Walk(ImmutableArray<IndexMember> members, Func<JsonElement[], bool> accept)
+    {
+        private readonly JsonElement[] _row = new JsonElement[members.Length];
+
+        public string? Problem { get; private set; }
+
+        /// <returns>False if the walk has ended.</returns>
+        public bool Continue(Pending? pending)
+        {
+            if (pending is null)
+            {
+                return accept(_row);
+            }
+
+            var (node, value, isOmitted, next) = pending;
+            foreach (var member in node.Ends)
+            {
+                _row[member] = isOmitted ? members[member].Default ?? default : value;
+                if (isOmitted && members[member].IsRequired)
+                {
+                    return Fail($"It lacks the required member {members[member]}.");
+                }
+            }
+
+            var (isNull, elements) = (value.ValueKind is JsonValueKind.Null or JsonValueKind.Undefined, default(Node));
+            foreach (var child in node.Children)
+            {
+                var isArray = child.Name == IndexMember.Elements;
+                if (!isNull && value.ValueKind != (isArray ? JsonValueKind.Array : JsonValueKind.Object))
+                {
+                    return Fail($"It does not have the shape of the path {members[child.Members[0]]}.");
+                }
+
+                if (isArray && !isNull && value.GetArrayLength() > 0)
+                {
+                    elements = child;
+                }
+                else
+                {
+                    var found = isNull || isArray ? default : DocumentJson.Find(value, child.Name);
+                    next = new Pending(child, found, IsOmitted: !isNull && !isArray && found.ValueKind == JsonValueKind.Undefined, next);
+                }
+            }
+
+            return elements is null ? Continue(next) : ContinueWithEach(elements, value, next);
+        }
+
+        private bool ContinueWithEach(Node elements, JsonElement array, Pending? next) =>
+            array.EnumerateArray().All(element => Continue(new Pending(elements, element, IsOmitted: false, next)));
+
+        private bool Fail(string problem)
+        {
+            Problem = problem;
+            return false;
+        }
+    }
+}
