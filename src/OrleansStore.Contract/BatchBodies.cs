@@ -1,3 +1,5 @@
+using OrleansStore.Contract.Collections;
+
 namespace OrleansStore.Contract;
 
 /// <summary>Many puts that do not depend on each other.</summary>
@@ -18,9 +20,10 @@ internal sealed record PutManyAnswer(IReadOnlyList<PutResultEntry> Results, int 
 /// <param name="Detail">Describes the error.</param>
 /// <param name="Skipped">Whether the error may be that of another put in the same bucket. Send this put again, alone and with a new id.</param>
 /// <param name="RequestId">If the outcome is unknown: the id with which to query it.</param>
+/// <param name="Refusal">For <c>duplicate-value</c> and <c>invalid-document</c>: the document and the index, if they are known.</param>
 internal sealed record PutResultEntry(
     OperationOutcome? Outcome = null, Revision? Revision = null, int? Durability = null, string? Code = null, string? Detail = null, bool Skipped = false,
-    string? RequestId = null);
+    string? RequestId = null, RefusalEntry? Refusal = null);
 
 /// <summary>Many keys to read, each on its own.</summary>
 /// <param name="Keys">Up to 1,000 keys, percent-encoded.</param>

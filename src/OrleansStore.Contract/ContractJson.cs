@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using OrleansStore.Contract.Collections;
 
 namespace OrleansStore.Contract;
 
@@ -121,4 +122,6 @@ internal static class ContractJson
 [JsonSerializable(typeof(VersioningBody)), JsonSerializable(typeof(ProtectionBody))]
 [JsonSerializable(typeof(FileChangeEntry)), JsonSerializable(typeof(UploadBody)), JsonSerializable(typeof(CommitUploadBody))]
 [JsonSerializable(typeof(PageAnswer<UploadAnswer>))]
+[JsonSerializable(typeof(CollectionBody)), JsonSerializable(typeof(CollectionsAnswer)), JsonSerializable(typeof(DifferencesAnswer))]
+[JsonSerializable(typeof(QueryBody)), JsonSerializable(typeof(QueryAnswer))]
 internal sealed partial class ContractContext : JsonSerializerContext;

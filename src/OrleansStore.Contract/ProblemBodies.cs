@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using OrleansStore.Contract.Collections;
 
 namespace OrleansStore.Contract;
 
@@ -6,7 +7,7 @@ namespace OrleansStore.Contract;
 /// <param name="Type">The kind of error, as a URI that ends in the code.</param>
 /// <param name="Title">A short sentence that is the same for every error of this kind.</param>
 /// <param name="Status">The HTTP status.</param>
-/// <param name="Detail">Describes the error in this request. It contains no keys or values.</param>
+/// <param name="Detail">Describes the error in this request. It contains no values, and keys only of refused documents.</param>
 /// <param name="Code">The stable code that programs should test.</param>
 /// <param name="RequestId">The id of the request, for logs and outcome queries.</param>
 /// <param name="Oldest">For <c>compacted</c>: the oldest available revision, or the oldest available time if the request named a time.</param>
@@ -20,13 +21,16 @@ namespace OrleansStore.Contract;
 /// <param name="Buckets">For an ok-to-stop probe: the first 100 of those buckets.</param>
 /// <param name="Obstacles">For an ok-to-stop probe: the reasons against stopping.</param>
 /// <param name="Silo">For an ok-to-stop probe: the silo that answers, if a datacenter has added silos.</param>
+/// <param name="Refusal">For <c>duplicate-value</c> and <c>invalid-document</c>: the document and the index, if they are known.</param>
 internal sealed record ProblemAnswer(
     string Type, string Title, int Status, string Detail, string Code, string RequestId, JsonValue? Oldest = null, long? Count = null, string? Pointer = null,
     FailedGuardEntry? FailedGuard = null, Revision? Holder = null, IReadOnlyList<ReasonEntry>? Reasons = null, string? Datacenter = null,
-    int? BucketCount = null, IReadOnlyList<ulong>? Buckets = null, IReadOnlyList<ObstacleEntry>? Obstacles = null, string? Silo = null);
+    int? BucketCount = null, IReadOnlyList<ulong>? Buckets = null, IReadOnlyList<ObstacleEntry>? Obstacles = null, string? Silo = null,
+    RefusalEntry? Refusal = null);
 
 /// <summary>The members of <see cref="ProblemAnswer"/> that a client uses. Every get of a missing key reads one, so the other members are skipped.</summary>
-internal sealed record ProblemSummary(string Code, string? Detail = null, long? Count = null, FailedGuardEntry? FailedGuard = null);
+internal sealed record ProblemSummary(
+    string Code, string? Detail = null, long? Count = null, FailedGuardEntry? FailedGuard = null, RefusalEntry? Refusal = null);
 
 /// <summary>A condition that did not hold.</summary>
 /// <param name="Index">Its index in the request.</param>

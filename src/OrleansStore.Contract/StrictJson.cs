@@ -120,10 +120,26 @@ internal ref struct StrictJson
         ? bytes
         : throw Error("The value is not base64. To send plain text, use the member 'text'.");
 
+    /// <summary>Returns a copy of the current value, whatever its type, and moves to its last token.</summary>
+    public JsonElement ReadValue()
+    {
+        try
+        {
+            return JsonElement.ParseValue(ref _reader);
+        }
+        catch (JsonException e)
+        {
+            throw NotJson(e);
+        }
+    }
+
     /// <summary>Checks that nothing follows the value. The underlying reader throws if anything does.</summary>
     public void End() => Advance();
 
     private static string Shorten(string name) => string.Concat(name.EnumerateRunes().Take(MaxQuotedNameLength));
+
+    private readonly MalformedJsonException NotJson(JsonException e) =>
+        Error($"The text is not JSON: there is an error in line {e.LineNumber + 1}, byte {e.BytePositionInLine + 1}.");
 
     private bool MoveNext(bool isFirst)
     {
@@ -144,7 +160,7 @@ internal ref struct StrictJson
         }
         catch (JsonException e)
         {
-            throw Error($"The text is not JSON: there is an error in line {e.LineNumber + 1}, byte {e.BytePositionInLine + 1}.");
+            throw NotJson(e);
         }
     }
 }

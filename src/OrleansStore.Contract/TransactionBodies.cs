@@ -38,10 +38,12 @@ internal sealed record GuardBody(
 /// <param name="File">The path of a file, in place of <c>key</c>. Its <c>version</c> is its revision, and its bytes cannot be compared.</param>
 /// <param name="Start">The first key of a range, in place of <c>key</c>. With <c>prefix</c>, it narrows that.</param>
 /// <param name="End">The end of a range, exclusive. With <c>prefix</c>, it narrows that.</param>
+/// <param name="Schema">For the key of a document: compares the <c>version</c> of the collection that its bucket enforces, or 2^63 - 1 for none.</param>
+/// <param name="Holders">For the key in the <c>guard</c> of a query: compares how many other documents have the unique value.</param>
 internal sealed record CompareBody(
     StoreKey? Key = null, StoreKey? Prefix = null, Revision? CreateRevision = null, Revision? Revision = null, ulong? Version = null, byte[]? Value = null,
     string? Text = null, bool? Exists = null, int? Count = null, LeaseId? Lease = null, string? Op = null, string? Keyspace = null, string? File = null,
-    StoreKey? Start = null, StoreKey? End = null);
+    StoreKey? Start = null, StoreKey? End = null, ulong? Schema = null, ulong? Holders = null);
 
 /// <summary>One operation of a transaction. It has exactly one member.</summary>
 internal sealed record StepBody(

@@ -79,6 +79,15 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         return ReadOperation(ref json, "put");
     }
 
+    /// <summary>Reads one <see cref="CompareBody"/> that is not part of a transaction.</summary>
+    /// <exception cref="MalformedJsonException">It is invalid.</exception>
+    public static Guard ReadCompare(ReadOnlySpan<byte> body)
+    {
+        var json = new StrictJson(body);
+        var members = new TransactionReader(StoreLimits.MaxValueBytes, ValueText.ParseKey, ValueText.ParseTimeToLive).ReadMembers(ref json, CompareNames);
+        return Bound(ToCompare(json, members), members);
+    }
+
     private static Transaction Create(in StrictJson json, ImmutableArray<Guard> guards, ImmutableArray<Operation> then, ImmutableArray<Operation> otherwise)
     {
         try
@@ -199,7 +208,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         return members.Compared switch
         {
             null => throw json.Error($"The compare has no field. Add one of {string.Join(", ", ComparedNames)}."),
-            "value" or "text" or "count" when key.Namespace == NamespaceId.Files =>
+            "value" or "text" or "count" or "schema" or "holders" when key.Namespace == NamespaceId.Files =>
                 throw json.Error($"'{members.Compared}' cannot be compared for a file. Use exists, revision, createRevision or lease."),
             "version" when key.Namespace == NamespaceId.Files => CompareNumber(CompareField.Revision),
             "lease" or "exists" when op is not (CompareOperator.Equal or CompareOperator.NotEqual) =>
@@ -209,6 +218,9 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             "exists" when isPrefix => Guard.CompareRange(key, CompareField.Count, mustExist ? CompareOperator.Greater : CompareOperator.Equal, 0),
             "exists" => mustExist ? Guard.Exists(key) : Guard.NotExists(key),
             "count" => isPrefix ? Guard.CompareRange(key, CompareField.Count, op, number) : throw json.Error("'count' needs a prefix or a range."),
+            "schema" or "holders" when isPrefix => throw json.Error($"'{members.Compared}' needs a key, not a prefix or a range."),
+            "schema" => CompareNumber(CompareField.Schema),
+            "holders" => CompareNumber(CompareField.Holders),
             "createRevision" => CompareNumber(CompareField.CreateRevision),
             "revision" => CompareNumber(CompareField.Revision),
             _ => CompareNumber(CompareField.Version),
@@ -277,7 +289,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         "keyspace" => json.ReadText() is { Length: >= 1 and <= MaxKeyspaceLength } keyspace
             ? members with { Keyspace = keyspace }
             : throw json.Error($"The name of a keyspace must have from 1 to {MaxKeyspaceLength} characters."),
-        "createRevision" or "revision" or "version" => members with { Number = json.ReadNumber() },
+        "createRevision" or "revision" or "version" or "schema" or "holders" => members with { Number = json.ReadNumber() },
         _ => throw new UnreachableException($"The member '{name}' is declared, but is not read."),
     };
 

@@ -67,7 +67,8 @@ internal static class TransactionWriter
         ? LockToken.OfKey(guard.Key).ToString()
         : throw new ArgumentException("Over HTTP, a lock must be in the keyspace of the store that runs the transaction.", nameof(guard)));
 
-    private static void WriteGuard(Utf8JsonWriter json, Guard guard, bool isExtended)
+    /// <summary>Writes a <see cref="CompareBody"/> if <paramref name="isExtended"/> is true, and otherwise a <see cref="GuardBody"/>.</summary>
+    public static void WriteGuard(Utf8JsonWriter json, Guard guard, bool isExtended)
     {
         json.WriteStartObject();
         WriteKey(json, guard.Key, guard.Kind == GuardKind.CompareRange, guard.Range, guard.Keyspace);
@@ -104,6 +105,8 @@ internal static class TransactionWriter
         CompareField.CreateRevision => "createRevision"u8,
         CompareField.Revision => "revision"u8,
         CompareField.Version => "version"u8,
+        CompareField.Schema => "schema"u8,
+        CompareField.Holders => "holders"u8,
         _ => "count"u8,
     };
 
@@ -167,7 +170,8 @@ internal static class TransactionWriter
         WriteIfAny(json, "keyspace"u8, keyspace);
     }
 
-    private static void WriteIfAny(Utf8JsonWriter json, ReadOnlySpan<byte> name, string? text)
+    /// <summary>Writes a member unless its text is null.</summary>
+    public static void WriteIfAny(Utf8JsonWriter json, ReadOnlySpan<byte> name, string? text)
     {
         if (text is not null)
         {

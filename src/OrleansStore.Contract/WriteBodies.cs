@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansStore.Contract.Collections;
 
 namespace OrleansStore.Contract;
 
@@ -68,9 +69,10 @@ internal sealed record OutcomeQueryBody(StoreKey Key, string RequestId, WallTime
 /// <param name="Operations">If the write was applied or rejected: the outcome of each operation.</param>
 /// <param name="Code">If the write was rejected: the error code.</param>
 /// <param name="Succeeded">False if a transaction ran its <c>else</c> branch; otherwise absent.</param>
+/// <param name="Refusal">For <c>duplicate-value</c> and <c>invalid-document</c>: the document and the index, if they are known.</param>
 internal sealed record OutcomeAnswer(
     string Outcome, StoreKey? Key = null, Revision? Revision = null, ulong? Bucket = null, int? Durability = null, string? RequestId = null,
-    IReadOnlyList<OperationOutcome>? Operations = null, string? Code = null, bool? Succeeded = null)
+    IReadOnlyList<OperationOutcome>? Operations = null, string? Code = null, bool? Succeeded = null, RefusalEntry? Refusal = null)
 {
     public const string Applied = "applied";
     public const string Rejected = "rejected";

@@ -166,7 +166,7 @@ internal static class IndexJson
         : json.ValueKind == JsonValueKind.Number && json.TryGetInt32(out var number) && number is > 0 and < int.MaxValue ? number
         : throw Invalid($"'{name}' must be a whole number from 1 to {int.MaxValue - 1}.");
 
-    private static void WriteFlag(Utf8JsonWriter writer, string name, bool isSet)
+    public static void WriteFlag(Utf8JsonWriter writer, string name, bool isSet)
     {
         if (isSet)
         {

@@ -52,6 +52,9 @@ internal static class ProblemTypes
     public static readonly ProblemType RangeNotSatisfiable = new("range-not-satisfiable", 416, "The range starts after the end of the file.");
     public static readonly ProblemType FileDamaged = new("file-damaged", 500, "Part of the file is damaged in all copies.");
     public static readonly ProblemType BackupDamaged = new("backup-damaged", 422, "A part of the backup is missing or was altered.");
+    public static readonly ProblemType DuplicateValue = new("duplicate-value", 409, "Another document has this unique value; nothing changed.");
+    public static readonly ProblemType InvalidDocument = new("invalid-document", 422, "The document does not fit its collection; nothing changed.");
+    public static readonly ProblemType IndexNotReady = new("index-not-ready", 409, "The index is being built, has failed or was dropped.");
 
     public static readonly ImmutableArray<ProblemType> All =
     [
@@ -59,7 +62,8 @@ internal static class ProblemTypes
         RequestExpired, Compacted, PreconditionFailed, CountDiffers, LockLost, LeaseEnded, OutOfRange,
         KeyspaceNotFound, KeyspaceDiffers, KeyspaceDeleting, QuotaExceeded, ValueTooLarge, UnsupportedEncoding, IdempotencyMismatch,
         TooManyFailures, Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, AccessStale, OutcomeUnknown,
-        ChecksumMismatch, InvalidPart, UploadNotFound, FileChanged, RangeNotSatisfiable, FileDamaged, BackupDamaged,
+        ChecksumMismatch, InvalidPart, UploadNotFound, FileChanged, RangeNotSatisfiable, FileDamaged, BackupDamaged, DuplicateValue, InvalidDocument,
+        IndexNotReady,
     ];
 
     /// <summary>
@@ -85,6 +89,8 @@ internal static class ProblemTypes
         WriteStatus.NotUpgraded => NotUpgraded,
         WriteStatus.OutOfRange => OutOfRange,
         WriteStatus.NotANumber => NotANumber,
+        WriteStatus.DuplicateValue => DuplicateValue,
+        WriteStatus.InvalidDocument => InvalidDocument,
         WriteStatus.RangeTooLarge => RangeTooLarge,
         _ => OutcomeUnknown,
     };
