@@ -1,3 +1,5 @@
+using OrleansStore.Indexes;
+
 namespace OrleansStore;
 
 /// <summary>A request for a page of records in key order. Immutable.</summary>
@@ -119,6 +121,9 @@ public sealed class ScanRequest
         init => field = !value || Namespace == NamespaceId.Default ? value : throw new ArgumentException("Only records can be listed in descending order.");
     }
 
+    /// <summary>The index through which the documents with the <see cref="Prefix"/> are read; null for a scan of keys.</summary>
+    internal IndexScan? Index { get; init; }
+
     /// <summary>Compares two keys in the order of the scan.</summary>
     internal int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) => IsDescending ? right.SequenceCompareTo(left) : left.SequenceCompareTo(right);
 
@@ -159,5 +164,6 @@ public sealed class ScanRequest
             Delimiter = Delimiter,
             IncludeTotals = IncludeTotals,
             IsDescending = IsDescending,
+            Index = Index,
         };
 }

@@ -15,6 +15,9 @@ public sealed class Transaction
     // Applying a step takes about as long as replicating this many bytes.
     private const int StepWeight = 1024;
 
+    // The members that a plain write lacks are kept apart, because every replica creates a transaction for each write.
+    private RareMembers? _rare;
+
     /// <summary>Creates a transaction.</summary>
     /// <param name="guards">
     /// At most <see cref="StoreLimits.MaxGuards"/> guards. The result identifies the first that fails. Several guards may test the same key.
@@ -70,7 +73,7 @@ public sealed class Transaction
         UsesLeases = CheckLeases(AllOperations);
         UsesFiles = FindFiles(guards, AllOperations);
         HasOtherwise = !otherwise.IsDefault;
-        Otherwise = HasOtherwise ? otherwise : [];
+        _rare = HasOtherwise ? new RareMembers(otherwise, Tickets: null) : null;
         IsExtended = HasOtherwise || usesRanges || FindExtension(guards, operations);
         IsReadOnly = AllOperations.All(static operation => operation.IsRead);
         NamesKeyspaces = guards.Any(static guard => guard.Keyspace is not null) || AllOperations.Any(static operation => operation.Keyspace is not null);
@@ -91,7 +94,7 @@ public sealed class Transaction
     internal Transaction(OrderedTransaction ordered)
     {
         (Ordered, IsExtended, IsReadOnly) = (ordered, true, ordered.IsReadOnly);
-        (Guards, Operations, Otherwise) = ([], [], []);
+        (Guards, Operations) = ([], []);
         Weight = (int)ordered.Bytes + (ordered.AllSteps.Length * StepWeight);
         AllOperations = ordered.AllSteps is [{ Write: { } only }] ? [only] : [.. ordered.AllSteps.Select(static step => step.Write).OfType<Operation>()];
     }
@@ -130,7 +133,13 @@ public sealed class Transaction
     internal bool UsesRanges { get; }
 
     /// <summary>The operations to apply if a guard fails; empty if there are none.</summary>
-    public ImmutableArray<Operation> Otherwise { get; }
+    public ImmutableArray<Operation> Otherwise => _rare?.Otherwise ?? [];
+
+    /// <summary>The encoded tickets for unique values that a router has added; null for none. They are logged, but no part of the fingerprint.</summary>
+    internal byte[]? Tickets => _rare?.Tickets;
+
+    /// <summary>Whether a guard compares the schema of a collection or the holders of a unique value.</summary>
+    internal bool ComparesIndexes => IsExtended && Guards.Any(static guard => guard.Field is CompareField.Schema or CompareField.Holders);
 
     /// <summary>Whether the transaction has a second branch, so that a failed guard does not fail the transaction.</summary>
     public bool HasOtherwise { get; }
@@ -165,6 +174,14 @@ public sealed class Transaction
     {
         var copy = (Transaction)MemberwiseClone();
         copy.OmitsRevision = true;
+        return copy;
+    }
+
+    /// <summary>Returns the same transaction with other <see cref="Tickets"/>.</summary>
+    internal Transaction WithTickets(byte[]? tickets)
+    {
+        var copy = tickets == Tickets ? this : (Transaction)MemberwiseClone();
+        copy._rare = tickets == Tickets ? _rare : new RareMembers(Otherwise, tickets);
         return copy;
     }
 
@@ -372,4 +389,6 @@ public sealed class Transaction
             }
         }
     }
+
+    private sealed record RareMembers(ImmutableArray<Operation> Otherwise, byte[]? Tickets);
 }

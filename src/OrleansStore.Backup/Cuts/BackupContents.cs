@@ -22,7 +22,9 @@ internal static class BackupContents
             return rest.StartsWith("u/"u8) || rest.StartsWith("r/"u8) || (withCredentials && rest.StartsWith("c/"u8));
         }
 
-        return stored.Namespace != NamespaceId.Contents || ContentKeys.KindOf(key) is ContentKind.Block or ContentKind.Layout;
+        // A restore builds the indexes again.
+        return stored.Namespace != NamespaceId.Indexes
+            && (stored.Namespace != NamespaceId.Contents || ContentKeys.KindOf(key) is ContentKind.Block or ContentKind.Layout);
     }
 
     /// <summary>Gives a versioned file whose lease has ended an expiry, so that a restore keeps it as an old version.</summary>

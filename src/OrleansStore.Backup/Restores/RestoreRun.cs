@@ -155,6 +155,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         foreach (var (plan, channel, _) in keyspaces)
         {
             await channel.FinishAsync(token);
+            await RestoredIndexes.WaitAsync(channel.Router, operation.AddNote, token);
 
             // A new keyspace lacks only its quotas. One that existed keeps its placement, and gets the other settings.
             var policy = plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, Reads = null, FileCopies = null };

@@ -67,7 +67,7 @@ internal static class StepCodec
         var op = (CompareOperator)reader.ReadByte("operator");
         var isRange = kind == GuardKind.CompareRange;
         Guard guard;
-        if (field > CompareField.Lease)
+        if (field > CompareField.Holders)
         {
             throw new UnknownCommandException($"Compares of field {(byte)field} are not known to this version.");
         }

@@ -14,6 +14,7 @@ namespace OrleansStore.Buckets.Commands;
 ///               | guards | operations | operations of the second branch
 /// ordered       254 | steps (OrderedTransactionCodec)
 /// ranged        253 | as extended, with guards and operations as in RangedStepCodec
+/// with tickets  251 | length 4, bytes (ClaimTicket) | any of the above, from feature level 9
 /// key           namespace 4 | length 2 (1..1,024) | bytes
 /// guard         kind 1 | key | RevisionIn, RevisionNotIn: count 1 (1..128), revisions 8 each
 ///                            | ValueEquals: length 4, bytes
@@ -37,6 +38,7 @@ public static class TransactionCodec
     private const byte ExtendedFlag = 255;
     private const byte OrderedFlag = 254;
     private const byte RangedFlag = 253;
+    private const byte TicketsFlag = 251;
 
     // The kind of an increment with an expiry. Release 0.2 refuses it as unknown.
     private const byte ExpiringIncrement = 0x80 | (byte)OperationKind.Increment;
@@ -51,12 +53,13 @@ public static class TransactionCodec
     public static int Measure(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
+        var bytes = transaction.Tickets is { } tickets ? 1 + sizeof(uint) + tickets.Length : 0;
         if (transaction.Ordered is { } ordered)
         {
-            return 1 + OrderedTransactionCodec.Measure(ordered);
+            return bytes + 1 + OrderedTransactionCodec.Measure(ordered);
         }
 
-        var bytes = transaction.IsExtended ? 4 : 2;
+        bytes += transaction.IsExtended ? 4 : 2;
         foreach (var guard in transaction.Guards)
         {
             bytes += transaction.UsesRanges ? RangedStepCodec.MeasureHead(guard) : 0;
@@ -93,6 +96,13 @@ public static class TransactionCodec
     {
         ArgumentNullException.ThrowIfNull(transaction);
         var writer = new SpanWriter(destination);
+        if (transaction.Tickets is { } tickets)
+        {
+            writer.Write(TicketsFlag);
+            writer.Write((uint)tickets.Length);
+            writer.Write(tickets);
+        }
+
         if (transaction.Ordered is { } ordered)
         {
             writer.Write(OrderedFlag);
@@ -132,6 +142,13 @@ public static class TransactionCodec
         {
             var reader = new SpanReader(bytes.Span, Subject);
             var guardCount = reader.ReadByte("guard count");
+            if (guardCount == TicketsFlag)
+            {
+                var tickets = ReadValue(ref reader, bytes).ToArray();
+                reader.Require(bytes.Span[reader.Offset..] is not [TicketsFlag, ..], "guard count", TicketsFlag);
+                return Decode(bytes[reader.Offset..], isShare).WithTickets(tickets);
+            }
+
             if (guardCount == OrderedFlag)
             {
                 var ordered = OrderedTransactionCodec.Read(ref reader, bytes);

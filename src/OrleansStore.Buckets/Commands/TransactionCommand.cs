@@ -28,7 +28,9 @@ public sealed class TransactionCommand : BucketCommand
     public Transaction Transaction { get; }
 
     /// <summary>The fingerprint that requests with the same id must share. It covers the guards and operations, but not the stamp or the identity.</summary>
-    internal Fingerprint Content => Fingerprint.Of(_encoded.IsEmpty ? TransactionCodec.Encode(Transaction) : _encoded.Span);
+    /// <remarks>Nor does it cover the tickets, in which the attempts of a request differ.</remarks>
+    internal Fingerprint Content =>
+        Fingerprint.Of(_encoded.IsEmpty || Transaction.Tickets is not null ? TransactionCodec.Encode(Transaction.WithTickets(null)) : _encoded.Span);
 
     private static CommandKind KindOf(Transaction transaction)
     {

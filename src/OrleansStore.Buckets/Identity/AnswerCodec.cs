@@ -11,6 +11,7 @@ namespace OrleansStore.Buckets.Identity;
 ///                                      after RangeDeleted: 8, twice the number of deletions, plus 1 if more records remain
 ///                                | PreconditionFailed: index of the failed guard 1
 ///                                | OutOfRange, NotANumber: index of the failed step 1
+///                                | DuplicateValue, InvalidDocument: RefusalCodec, to the end
 ///                                | NeverApplied, LockLost, LockHeld, LeaseLimit, LeaseEnded, RangeTooLarge: nothing
 /// ordered  status 1, Applied or PreconditionFailed, plus 64 | revision 8 | OrderedAnswerCodec
 /// </code>
@@ -19,7 +20,7 @@ namespace OrleansStore.Buckets.Identity;
 internal static class AnswerCodec
 {
     /// <summary>The maximum size of an encoded result, in bytes.</summary>
-    public const int MaxBytes = HeaderBytes + OrderedAnswerCodec.MaxBytes;
+    public const int MaxBytes = HeaderBytes + (OrderedAnswerCodec.MaxBytes > RefusalCodec.MaxBytes ? OrderedAnswerCodec.MaxBytes : RefusalCodec.MaxBytes);
 
     private const int HeaderBytes = 9;
     private const byte ElseBranchFlag = 128;
@@ -29,6 +30,7 @@ internal static class AnswerCodec
     {
         _ when answer.Ordered is { } ordered => OrderedAnswerCodec.Measure(ordered),
         WriteStatus.PreconditionFailed or WriteStatus.OutOfRange or WriteStatus.NotANumber => 1,
+        WriteStatus.DuplicateValue or WriteStatus.InvalidDocument => RefusalCodec.Encode(answer.Refusal).Length,
         var status when HasNoDetails(status) => 0,
         _ => 1 + answer.Operations.Length + (sizeof(long)
             * (answer.Operations.AsSpan().Count(OperationOutcome.Incremented) + answer.Operations.AsSpan().Count(OperationOutcome.RangeDeleted))),
@@ -50,6 +52,9 @@ internal static class AnswerCodec
             case WriteStatus.OutOfRange or WriteStatus.NotANumber:
                 writer.Write((byte)answer.FailedStep!.Value);
                 break;
+            case WriteStatus.DuplicateValue or WriteStatus.InvalidDocument:
+                writer.Write(RefusalCodec.Encode(answer.Refusal));
+                break;
             case var _ when HasNoDetails(answer.Status):
                 break;
             default:
@@ -70,7 +75,7 @@ internal static class AnswerCodec
         }
 
         var status = (WriteStatus)(mark & ~ElseBranchFlag);
-        var isDecided = HasNoDetails(status)
+        var isDecided = HasNoDetails(status) || status is WriteStatus.DuplicateValue or WriteStatus.InvalidDocument
             || status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.OutOfRange or WriteStatus.NotANumber;
         reader.Require(isDecided && (mark < ElseBranchFlag || status == WriteStatus.Applied), "status", mark);
         var answer = new WriteResult(status, new Revision(reader.ReadUInt64("revision"))) { Succeeded = mark < ElseBranchFlag };
@@ -85,6 +90,9 @@ internal static class AnswerCodec
                 var step = reader.ReadByte("failed step");
                 reader.Require(step < StoreLimits.MaxOperations, "failed step", step);
                 answer = answer with { FailedStep = step };
+                break;
+            case WriteStatus.DuplicateValue or WriteStatus.InvalidDocument:
+                answer = answer with { Refusal = RefusalCodec.Decode(reader.Take(reader.Remaining, "refusal")) };
                 break;
             case var _ when HasNoDetails(answer.Status):
                 break;

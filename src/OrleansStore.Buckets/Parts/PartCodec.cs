@@ -129,7 +129,8 @@ internal static class PartCodec
     {
         var (status, step) = ((WriteStatus)reader.ReadByte("presumed failure"), reader.ReadByte("failed step") - 1);
         var isValid = step < 0
-            ? status is 0 or WriteStatus.LeaseEnded or WriteStatus.LeaseLimit or WriteStatus.RangeTooLarge
+            ? status is 0 or WriteStatus.LeaseEnded or WriteStatus.LeaseLimit or WriteStatus.RangeTooLarge or WriteStatus.DuplicateValue
+                or WriteStatus.InvalidDocument
             : status is WriteStatus.OutOfRange or WriteStatus.NotANumber && step < StoreLimits.MaxOperations;
         reader.Require(isValid, "presumed failure", (long)status);
         return status == 0 ? null : new BranchFailure(status, step < 0 ? null : step);

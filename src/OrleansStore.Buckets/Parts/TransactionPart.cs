@@ -92,7 +92,7 @@ public sealed class TransactionPart
     /// <summary>Without other buckets, this is the fingerprint of a write to one bucket.</summary>
     internal static Fingerprint ContentOf(Transaction transaction, BucketId[] others)
     {
-        var steps = TransactionCodec.Encode(transaction);
+        var steps = TransactionCodec.Encode(transaction.WithTickets(null));
         var content = new byte[steps.Length + (others.Length * sizeof(ulong))];
         steps.CopyTo(content, 0);
         for (var i = 0; i < others.Length; i++)

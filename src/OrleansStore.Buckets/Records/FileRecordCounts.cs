@@ -3,7 +3,7 @@ namespace OrleansStore.Buckets.Records;
 /// <summary>Counts of the records that belong to a bucket's files.</summary>
 internal struct FileRecordCounts(int records, int names, long fileBytes, int kept)
 {
-    /// <summary>All records of the namespaces of files.</summary>
+    /// <summary>All records of the namespaces of files and of indexes, none of which counts as a record of a user.</summary>
     public int Records { get; private set; } = records;
 
     public int Names { get; private set; } = names;
@@ -30,6 +30,10 @@ internal struct FileRecordCounts(int records, int names, long fileBytes, int kep
         {
             Records += change;
             Kept += ContentKeys.KindOf(record.Key.Span) is ContentKind.Block or ContentKind.Trash or ContentKind.Leftover ? change : 0;
+        }
+        else if (space == NamespaceId.Indexes)
+        {
+            Records += change;
         }
     }
 }

@@ -96,6 +96,10 @@ public readonly struct RecordReader
         return _records.From(key is { } last ? [.. MapKeyOf(last), 0] : []).Select(static item => new PackedRecord(item));
     }
 
+    /// <summary>As <see cref="After"/>, but passes over one namespace without reading its records.</summary>
+    internal IEnumerable<PackedRecord> AfterWithout(NamespaceId skipped, StoreKey? key) => key?.Namespace.Value > skipped.Value ? After(key)
+        : After(key).TakeWhile(record => record.Namespace.Value < skipped.Value).Concat(After(new StoreKey(skipped, AboveAllKeys.AsMemory(1))));
+
     /// <summary>Returns a cursor over the system records, which are all in memory. In other namespaces it misses the stored records.</summary>
     internal TreeCursor<ByKey> SeekSystem(ReadOnlySpan<byte> mapKey) => _records.Resident.Seek(mapKey);
 
@@ -145,7 +149,8 @@ public readonly struct RecordReader
         return In(prefix.Namespace).From(MapKeyOf(start)).TakeWhile(item => ByKey.Of(item).StartsWith(common)).Select(static item => new PackedRecord(item));
     }
 
-    private IEnumerable<PackedRecord> Descend(KeyRange range) => range.IsOneKey
+    /// <summary>Returns the records of a range, highest key first.</summary>
+    internal IEnumerable<PackedRecord> Descend(KeyRange range) => range.IsOneKey
         ? Range(range)
         : In(range.Namespace).Below(MapKeyOf(range.Namespace, range.End.IsEmpty ? AboveAllKeys : range.End)).Select(static item => new PackedRecord(item))
             .TakeWhile(record => record.Namespace == range.Namespace && record.Key.Span.SequenceCompareTo(range.Start.Span) >= 0);

@@ -46,7 +46,7 @@ internal sealed class RecordTable
     /// <summary>The earliest expiry; null if no record has one.</summary>
     public WallTime? NextExpiry => _expiring.First() is { } item ? new PackedRecord(item).ExpiresAt : null;
 
-    /// <summary>The number of records that belong neither to the store nor to files.</summary>
+    /// <summary>The number of records that belong neither to the store nor to files or indexes.</summary>
     public long UserRecords => _records.Count - _own.Records - _files.Records;
 
     /// <summary>A reader of the current records, valid until the next change.</summary>

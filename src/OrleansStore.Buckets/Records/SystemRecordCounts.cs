@@ -50,6 +50,9 @@ internal struct SystemRecordCounts
     /// <summary>The splits of the bucket; null before the first.</summary>
     public Lineage? Lineage { get; private set; }
 
+    /// <summary>The number in the <see cref="IndexWorkRecord"/>; 0 if there is no such record.</summary>
+    public ulong IndexWork { get; private set; }
+
     /// <summary>Counts a record that was added or removed.</summary>
     /// <param name="record">The record.</param>
     /// <param name="change">1 or -1.</param>
@@ -95,6 +98,10 @@ internal struct SystemRecordCounts
         else if (CompactionMarkRecord.Read(record) is { } mark)
         {
             CompactionMark = change > 0 ? mark : default;
+        }
+        else if (IndexWorkRecord.Read(record) is { } work)
+        {
+            IndexWork = change > 0 ? work : 0;
         }
     }
 }

@@ -112,7 +112,7 @@ internal sealed class RetainedState(LogIndex index)
     {
         var records = ImmutableArray.CreateBuilder<PackedRecord>();
         var (bytes, hasMore) = (0, false);
-        foreach (var record in state.Records.After(after))
+        foreach (var record in state.Records.AfterWithout(NamespaceId.Indexes, after))
         {
             hasMore = bytes >= CutRequest.PageBytes;
             if (hasMore)

@@ -11,13 +11,16 @@ internal static class RestoreRules
     /// <summary>Whether a namespace has the records of users or the names of their files. The store's own records stay usable during a restore.</summary>
     public static bool IsRestored(NamespaceId space) => space != NamespaceId.System && space != NamespaceId.Contents;
 
+    /// <summary>Whether a backup can have records of a namespace. Those of indexes are hidden too, but their keepers derive and delete them.</summary>
+    public static bool IsLoaded(NamespaceId space) => IsRestored(space) && space != NamespaceId.Indexes;
+
     public static bool UsesRestoredRecords(Transaction transaction) =>
         transaction.Ordered is not null || transaction.Guards.Any(static guard => IsRestored(guard.Key.Namespace))
         || transaction.AllOperations.Any(static step => IsRestored(step.Key.Namespace));
 
     /// <summary>Whether a bucket that is at a revision can take a record and stay consistent.</summary>
     public static bool CanLoad(PackedRecord record, Revision revision) =>
-        IsRestored(record.Namespace) && record is { IsTombstone: false, Owner: null } && record.ModifyRevision < revision && record.Version < revision.Value;
+        IsLoaded(record.Namespace) && record is { IsTombstone: false, Owner: null } && record.ModifyRevision < revision && record.Version < revision.Value;
 
     /// <summary>Whether a record is a versioned file, which its expiry or the end of its lease turns into an old version.</summary>
     public static bool OutlivesExpiry(NamespaceId space, ReadOnlySpan<byte> value) => space == NamespaceId.Files && FileRecordLayout.StampOf(value) is not null;

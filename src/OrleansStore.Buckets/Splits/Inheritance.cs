@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
@@ -25,9 +26,10 @@ internal sealed class Inheritance
     }
 
     /// <summary>Whether both halves get a record, because it describes the bucket as a whole.</summary>
-    public static bool IsCopied(PackedRecord record) => record.Namespace == NamespaceId.System && new StoreKey(record.Namespace, record.Key) is var key
-        && (key == SplitRecord.Key || key == BucketSurvey.SealKey || RevisionAdvance.IsAdvance(key) || RestoreState.Of(record) is not null
-            || CompactionMarkRecord.Read(record) is not null);
+    public static bool IsCopied(PackedRecord record) => IndexKeys.IsInEveryBucket(record.Namespace, record.Key)
+        || (record.Namespace == NamespaceId.System && new StoreKey(record.Namespace, record.Key) is var key
+            && (key == SplitRecord.Key || key == BucketSurvey.SealKey || key == IndexWorkRecord.Key || RevisionAdvance.IsAdvance(key)
+                || RestoreState.Of(record) is not null || CompactionMarkRecord.Read(record) is not null));
 
     public bool GoesToChild(PackedRecord record)
     {

@@ -109,8 +109,9 @@ internal sealed class StateSplit
         var records = _view.RecordTrees.ByKey;
         foreach (var key in records.HiddenKeys)
         {
-            var isRemoved = _parent.Records.Remove(key) || _child.Records.Remove(key);
-            Invariant.Check(isRemoved, "a stored record is in one of the halves");
+            // Some records of indexes are in both.
+            var (wasKept, wasMoved) = (_parent.Records.Remove(key), _child.Records.Remove(key));
+            Invariant.Check(wasKept || wasMoved, "a stored record is in one of the halves");
         }
 
         _parent.Records.RepeatSweeps(records);

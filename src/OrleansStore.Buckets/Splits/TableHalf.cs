@@ -2,6 +2,7 @@ using System.Buffers;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Identity;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Buckets.Tables;
@@ -93,7 +94,7 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
     /// <summary>Counts a record or its entry in an index, if it belongs to this half.</summary>
     private bool TryCount(TableSection section, PackedRecord record)
     {
-        var isOwn = child.Contains(record.Namespace, record.Key.Span) == (history.Hashes == child);
+        var isOwn = child.Contains(record.Namespace, record.Key.Span) == (history.Hashes == child) || IndexKeys.IsInEveryBucket(record.Namespace, record.Key);
         if (isOwn && section == TableSection.Records)
         {
             var (count, expiring, owned, bytes, files) = Totals;

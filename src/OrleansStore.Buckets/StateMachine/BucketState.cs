@@ -152,7 +152,12 @@ public sealed class BucketState
     internal PreparedPart? OldestPrepared => _state.Parts.Oldest;
 
     /// <summary>Whether the bucket has locks, leases, outbox messages, prepared parts or blocks of files, which only an awake leader can look after.</summary>
-    internal bool NeedsLeader => _state.Records.Own is { Locks: > 0 } or { OutboxMessages: > 0 } or { OpenLeases: > 0 } || PreparedCount > 0 || NeedsKeeper;
+    /// <remarks>So does a bucket with tasks of indexes.</remarks>
+    internal bool NeedsLeader =>
+        _state.Records.Own is { Locks: > 0 } or { OutboxMessages: > 0 } or { OpenLeases: > 0 } or { IndexWork: > 0 } || PreparedCount > 0 || NeedsKeeper;
+
+    /// <inheritdoc cref="SystemRecordCounts.IndexWork"/>
+    internal ulong IndexWork => _state.Records.Own.IndexWork;
 
     /// <summary>Whether the bucket has block records, trash entries or leftovers.</summary>
     internal bool NeedsKeeper => _state.Records.Files.Kept > 0;
@@ -352,6 +357,23 @@ public sealed class BucketState
     /// <remarks>As for <see cref="FindFailedGuard"/>.</remarks>
     internal WriteResult? FindRejection(Transaction transaction) => _state.Preconditions.FindRejection(transaction);
 
+    /// <summary>Returns the claims that a write or a part seems to need, which saves it a log entry; otherwise null. Does not change the state.</summary>
+    /// <remarks>The state need not be current, because this result decides nothing, and a command with tickets is checked again.</remarks>
+    internal WriteResult? FindNeededClaims(Transaction transaction, TransactionPart? part, WallTime now)
+    {
+        if (!_state.Documents.MayNeedClaims(transaction, isPrepared: part is not null) || part?.Presumed.Rejection is not null
+            || (Tables.IsSlow && !Rehearsal.IsCached(Records, transaction)))
+        {
+            return null;
+        }
+
+        var succeeded = part?.Presumed.TakesOtherwise != true && FindFailedGuard(transaction) < 0;
+        return (part is null || succeeded != part.Presumed.TakesOtherwise)
+            && _state.Transactions.CheckDocuments(transaction, succeeded, isPrepared: part is not null, now) is { Status: WriteStatus.ClaimsNeeded } needed
+            ? needed
+            : null;
+    }
+
     /// <inheritdoc cref="QueryRunner.HasTooLargeRange"/>
     internal bool HasTooLargeRange(Transaction transaction) => _state.Queries.HasTooLargeRange(transaction);
 
@@ -434,6 +456,8 @@ public sealed class BucketState
         var limit = ExpirationsPerCommand;
         while (_state.Journal.EventCount < limit && _state.Locks.TryGetDue(AppliedTime, out var due))
         {
+            // The records of indexes have no events.
+            limit -= due.Namespace == NamespaceId.Indexes ? 1 : 0;
             _state.Writer.Expire(due);
         }
 

@@ -34,6 +34,9 @@ public static class FeatureLevels
     /// <summary>The level of release 0.9. From here on a growing keyspace remembers each request only in the slots of its keys.</summary>
     internal const ushort RequestSlots = 9;
 
+    /// <summary>The level from which buckets maintain the indexes of collections.</summary>
+    internal const ushort Indexes = RequestSlots;
+
     /// <summary>The lowest level of a running store. A bucket is below it while it replays an old log, and until its leader is next awake.</summary>
     public const ushort Oldest = GrowingKeyspaces;
 

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Restores;
 
@@ -23,7 +24,7 @@ internal static class Rehearsal
         var key = id.Form == RequestIdForm.Opaque ? id.Key : null;
         var slots = key is not null && state.Settings.RemembersSlots ? SlotSet.Of(transaction!) : default;
         if (!(state.Records.NextExpiry <= command.Stamp) && state.Keys.IsCached(key, slots, command.Stamp)
-            && (transaction is null ? [] : ListSingleKeys(transaction)) is { } keys)
+            && (transaction is null ? [] : state.Documents.Concern(transaction.AllOperations) ? null : ListSingleKeys(transaction)) is { } keys)
         {
             return PrepareLookups(state.Records.Reader, keys);
         }
@@ -39,7 +40,7 @@ internal static class Rehearsal
 
     /// <summary>Returns null if the transaction may touch other keys than those that it names.</summary>
     private static IEnumerable<StoreKey>? ListSingleKeys(Transaction transaction) =>
-        transaction is { Ordered: null, UsesRanges: false, UsesLeases: false } && !RestoreStep.IsStep(transaction)
+        transaction is { Ordered: null, UsesRanges: false, UsesLeases: false } && !RestoreStep.IsStep(transaction) && !IndexStep.IsStep(transaction)
         && transaction.Guards.All(static guard => guard.Kind != GuardKind.CompareRange) && transaction.AllOperations.All(static step => step.Keys.IsOneKey)
             ? transaction.Guards.Where(static guard => guard.Kind != GuardKind.Before).Select(static guard => guard.Key)
                 .Concat(transaction.AllOperations.Select(static step => step.Key))

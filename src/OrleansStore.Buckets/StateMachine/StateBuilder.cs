@@ -52,7 +52,7 @@ internal sealed class StateBuilder
     public void AddRecord(PackedRecord record)
     {
         Require(!record.IsTombstone, "the records contain a tombstone");
-        Require(record.ModifyRevision <= Revision, "a record is newer than the revision");
+        Require(record.ModifyRevision <= Revision || IndexWorkRecord.IsDerived(record), "a record is newer than the revision");
 
         // An ordered transaction can put a record and release it from its lease in one revision.
         Require(record.Version <= record.ModifyRevision.Value || FeatureLevel >= FeatureLevels.Restore, "the version of a record is above its revision");

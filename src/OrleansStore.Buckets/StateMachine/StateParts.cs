@@ -4,6 +4,7 @@ using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine.Changes;
 using OrleansStore.Buckets.StateMachine.Deduplication;
+using OrleansStore.Buckets.StateMachine.Indexes;
 using OrleansStore.Buckets.StateMachine.Prepared;
 using OrleansStore.Buckets.StateMachine.Requests;
 using OrleansStore.Buckets.StateMachine.Transactions;
@@ -29,13 +30,17 @@ internal sealed class StateParts
         Outbox = new OutboxReader(records);
         Leases = new LeaseReader(records, () => settings.Policy.CountFactor);
         Effects = new StepEffects(settings, records);
-        Writer = new RecordWriter(settings, journal, records, Outbox, Effects);
+        var indexes = new IndexTable(records);
+        var claims = new ClaimTable(indexes);
+        var indexWriter = new IndexWriter(indexes, claims);
+        Writer = new RecordWriter(settings, journal, records, Outbox, Effects, indexWriter);
         Deduplicator = new Deduplicator(settings, journal, records, sessions, keys);
         Locks = new PreparedLocks(records, parts);
         Seal = new KeyspaceSeal(records, parts);
-        Preconditions = new Preconditions(settings, journal, records, Leases);
-        var transactions = new TransactionRunner(
-            settings, journal, records, Leases, Preconditions, Effects, new PlanApplier(settings, journal, records, Writer));
+        Preconditions = new Preconditions(settings, journal, records, Leases, indexes, claims);
+        Documents = new DocumentRules(settings, journal, indexes, claims, indexWriter, parts);
+        var transactions = Transactions = new TransactionRunner(
+            settings, journal, records, Leases, Preconditions, Effects, new PlanApplier(settings, journal, records, Writer), Documents);
         Queries = new QueryRunner(journal, records, transactions);
         Loader = new BackupLoader(settings, journal, records, Writer, keys, parts);
         Decider = new RequestDecider(journal, Deduplicator, parts, Locks, transactions, Loader, Effects);
@@ -71,6 +76,10 @@ internal sealed class StateParts
     public KeyspaceSeal Seal { get; }
 
     public Preconditions Preconditions { get; }
+
+    public DocumentRules Documents { get; }
+
+    public TransactionRunner Transactions { get; }
 
     public QueryRunner Queries { get; }
 

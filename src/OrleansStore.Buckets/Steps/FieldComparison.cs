@@ -45,7 +45,7 @@ internal readonly record struct FieldComparison(ConditionField Field, CompareOpe
         _ => MatchesNumber(unchecked((long)(record.Lease?.Value ?? 0))),
     };
 
-    private bool MatchesNumber(Int128 stored) => Matches(stored.CompareTo(Number));
+    public bool MatchesNumber(Int128 stored) => Matches(stored.CompareTo(Number));
 
     private bool Matches(int order) => Operator switch
     {

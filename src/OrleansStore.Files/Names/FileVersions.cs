@@ -2,6 +2,7 @@ using OrleansStore.Files.Contents;
 using OrleansStore.Files.Records;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service;
+using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Files.Names;
 

@@ -3,6 +3,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Files.Records;

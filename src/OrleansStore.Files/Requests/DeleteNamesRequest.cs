@@ -4,6 +4,7 @@ using OrleansStore.Files.Names;
 using OrleansStore.Files.Records;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Files.Requests;
 

@@ -21,18 +21,19 @@ public readonly record struct KeyHash(ulong Value)
     /// <param name="key">The whole key. The method extracts its partition key.</param>
     /// <remarks>
     /// The record of a lock is placed by the lock's name, and the name of a file like the key with the same bytes, so that they can share a bucket. The other
-    /// records of files carry the top 16 bits of their hash in their key.
+    /// records of files, and those of indexes, carry the top 16 bits of their hash in their key.
     /// </remarks>
     public static KeyHash Of(NamespaceId space, ReadOnlySpan<byte> key) =>
         space == NamespaceId.System && LockToken.TryGetName(key, out var name) ? Of(NamespaceId.Default, name)
         : space == NamespaceId.Contents ? FileHash.Expand(FileHash.BitsIn(key))
+        : space == NamespaceId.Indexes && key is [.., var high, var low] ? FileHash.Expand((ushort)((high << 8) | low))
         : space == NamespaceId.Versions ? Of(NamespaceId.Files, VersionKeys.PathOf(key))
         : new(KeyPlacement.Hash(space == NamespaceId.Files ? NamespaceId.Default : space, key));
 
     /// <summary>Whether all keys with a prefix have the hash of that prefix, so that they share a bucket.</summary>
     internal static bool IsFixedBy(NamespaceId space, ReadOnlySpan<byte> prefix) =>
         space == NamespaceId.Contents ? prefix.Length >= ContentKeys.HeadBytes
-        : (space == NamespaceId.Versions && prefix.Contains((byte)0)) || PartitionKey.IsNamedBy(prefix);
+        : (space == NamespaceId.Versions && prefix.Contains((byte)0)) || (space != NamespaceId.Indexes && PartitionKey.IsNamedBy(prefix));
 
     /// <summary>The bucket that holds this hash: its top log2(<paramref name="count"/>) bits.</summary>
     public BucketId BucketOf(BucketCount count)

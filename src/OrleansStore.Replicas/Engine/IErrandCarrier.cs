@@ -19,4 +19,7 @@ public interface IErrandCarrier
     /// <param name="settlement">The transaction.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     ValueTask SettleAsync(BucketId bucket, PartSettlement settlement, CancellationToken cancellationToken);
+
+    /// <summary>Creates the keeper for the tasks of indexes in a bucket that this process leads. Returns null if the keyspace is not known.</summary>
+    internal IIndexKeeper? CreateIndexKeeper(BucketId bucket) => null;
 }

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Diagnostics;
 
@@ -14,9 +15,10 @@ namespace OrleansStore.Service.Wire;
 /// Read      consistency | key (RecordCodec)
 /// Page      consistency | options 1: bit 0 with values, bits 1 and 2 the moment: 0 now, 1 a revision v, 2 a time 8,
 ///             3 what was deleted since a time 8, bit 3 with a delimiter, bit 4 with totals,
-///             bit 5 descending (default namespace, no delimiter), others 0
+///             bit 5 descending (default namespace, no delimiter), bit 6 of an index, others 0
 ///           | namespace v | limit v (1..1,000) | bytes v (1..WireLimits.MaxPageBytes)
 ///           | prefix: length v, bytes | start: length v, bytes | end: length v, bytes | moment | [delimiter: length v (1..1,024), bytes]
+///           | [index: length v, bytes (Buckets' IndexScanCodec)]
 /// History   HistoryCodec
 /// consistency  1; or 4 and a log index v: an eventual read of at least that index
 /// Part      options 1: bit 0 waits, others 0 | a command of kind Prepare or Resolve (Buckets' CommandCodec)
@@ -35,6 +37,7 @@ internal static class RequestBodyCodec
     private const byte WithDelimiter = 8;
     private const byte WithTotals = 16;
     private const byte Descending = 32;
+    private const byte OfIndex = 64;
     private const byte WithSince = 1;
     private const byte MayBeStale = 2;
 
@@ -252,7 +255,7 @@ internal static class RequestBodyCodec
         WriteConsistency(ref writer, scan.Consistency, after);
         var moment = scan.Moment.IsNow ? 0 : scan.Moment.Time is null ? AtRevision : scan.Moment.ShowsDeleted ? DeletedSince : AtTime;
         writer.Byte((byte)((scan.IncludeValues ? WithValues : 0) | (moment << MomentShift) | (scan.Delimiter.IsEmpty ? 0 : WithDelimiter)
-            | (scan.IncludeTotals ? WithTotals : 0) | (scan.IsDescending ? Descending : 0)));
+            | (scan.IncludeTotals ? WithTotals : 0) | (scan.IsDescending ? Descending : 0) | (scan.Index is null ? 0 : OfIndex)));
         writer.Varint(scan.Namespace.Value);
         writer.Varint((uint)scan.Limit);
         writer.Varint((uint)Math.Min(scan.MaxBytes, WireLimits.MaxPageBytes));
@@ -272,12 +275,17 @@ internal static class RequestBodyCodec
         {
             writer.Counted(scan.Delimiter.Span);
         }
+
+        if (scan.Index is { } index)
+        {
+            writer.Counted(IndexScanCodec.Encode(index));
+        }
     }
 
     internal static PageRequest ReadPage(ref WireReader reader, MonotonicTime deadline)
     {
         var (consistency, after) = ReadConsistencyOf(ref reader);
-        var options = reader.Options("page options", WithValues | (DeletedSince << MomentShift) | WithDelimiter | WithTotals | Descending);
+        var options = reader.Options("page options", WithValues | (DeletedSince << MomentShift) | WithDelimiter | WithTotals | Descending | OfIndex);
         var includeValues = (options & WithValues) != 0;
         var space = RecordCodec.ReadNamespace(ref reader);
         reader.Require((options & Descending) == 0 || (space == NamespaceId.Default && (options & WithDelimiter) == 0), "page options", options);
@@ -292,6 +300,7 @@ internal static class RequestBodyCodec
             IncludeTotals = (options & WithTotals) != 0,
             IsDescending = (options & Descending) != 0,
             Delimiter = (options & WithDelimiter) == 0 ? default : reader.Counted("delimiter", 1, StoreLimits.MaxKeyBytes),
+            Index = (options & OfIndex) == 0 ? null : IndexScanCodec.Decode(reader.Counted("index", 1, WireLimits.MaxPayloadBytes)),
         };
         return new PageRequest(scan, deadline) { After = after };
     }

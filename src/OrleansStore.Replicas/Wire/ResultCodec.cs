@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Identity;
 using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
@@ -14,8 +15,10 @@ namespace OrleansStore.Service.Wire;
 ///             only to peers of feature level 3 or later
 ///           | OutOfRange, NotANumber: index of the failed step 1 (0..127)
 ///           | MemoryFull: used v | limit v; only to peers of feature level 2 or later
+///           | DuplicateValue, InvalidDocument: length v, bytes (Buckets' RefusalCodec)
 ///           256 is added to the count of outcomes if the second branch of the transaction was performed
 /// ordered   status 1, Applied or PreconditionFailed, plus 128 | revision v | durable copies v | advice | OrderedResultCodec
+/// indexes   64 | length v, bytes: the needed claims, or the result of a step on indexes | write
 /// step      options 1: bit 0 a number follows, bit 1 there was more, bit 2 the result is compacted, others 0 | [number 8] | count v (0..1,000),
 ///             records (RecordCodec)
 /// outcome   status 1 | Applied, Rejected: write, of a status that fits
@@ -27,6 +30,7 @@ internal static class ResultCodec
 {
     private const uint OtherwiseMark = 256;
     private const byte OrderedMark = 128;
+    private const byte IndexDataMark = 64;
 
     public static void Write(ref WireWriter writer, WriteResult result)
     {
@@ -39,6 +43,12 @@ internal static class ResultCodec
             $"{result.Status} with failed step {result.FailedStep}");
         Invariant.Check(hasOutcomes || result.Operations.IsEmpty, $"{result.Status} with {result.Operations.Length} outcomes");
         Invariant.Check(result.DurableCopies is >= 0 and <= ushort.MaxValue, $"{result.DurableCopies} durable copies");
+        if (result.IndexData is { } data)
+        {
+            writer.Byte(IndexDataMark);
+            writer.Counted(data);
+        }
+
         writer.Byte((byte)((byte)result.Status | (result.Ordered is null ? 0 : OrderedMark)));
         writer.Varint(result.Revision.Value);
         writer.Varint((uint)result.DurableCopies);
@@ -57,6 +67,11 @@ internal static class ResultCodec
         if (result.FailedStep is { } step)
         {
             writer.Byte((byte)step);
+        }
+
+        if (result.Status is WriteStatus.DuplicateValue or WriteStatus.InvalidDocument)
+        {
+            writer.Counted(RefusalCodec.Encode(result.Refusal));
         }
 
         if (result.Status == WriteStatus.MemoryFull)
@@ -84,8 +99,20 @@ internal static class ResultCodec
 
     public static WriteResult ReadWrite(ref WireReader reader)
     {
+        if (reader.Rest is not [IndexDataMark, ..])
+        {
+            return ReadPlainWrite(ref reader);
+        }
+
+        _ = reader.Byte("mark of index data");
+        var data = reader.Counted("index data", 0, WireLimits.MaxPayloadBytes).ToArray();
+        return ReadPlainWrite(ref reader) with { IndexData = data };
+    }
+
+    private static WriteResult ReadPlainWrite(ref WireReader reader)
+    {
         var isOrdered = reader.Rest is [var mark, ..] && (WriteStatus)(mark ^ OrderedMark) is WriteStatus.Applied or WriteStatus.PreconditionFailed;
-        var status = (WriteStatus)(isOrdered ? reader.Byte("write status") ^ OrderedMark : reader.Enum("write status", (byte)WriteStatus.KeyspaceDeleting));
+        var status = (WriteStatus)(isOrdered ? reader.Byte("write status") ^ OrderedMark : reader.Enum("write status", (byte)WriteStatus.ClaimsNeeded));
         var revision = new Revision(reader.Varint("revision"));
         var copies = reader.Count("durable copies", 0, ushort.MaxValue);
         var result = new WriteResult(status, revision) { DurableCopies = copies, RetryAfter = ReadAdvice(ref reader) };
@@ -103,6 +130,8 @@ internal static class ResultCodec
                 var step = reader.Byte("failed step");
                 reader.Require(step < StoreLimits.MaxOperations, "failed step", step);
                 return result with { FailedStep = step };
+            case WriteStatus.DuplicateValue or WriteStatus.InvalidDocument:
+                return result with { Refusal = RefusalCodec.Decode(reader.Counted("refusal", 0, RefusalCodec.MaxBytes).Span) };
             case WriteStatus.MemoryFull:
                 return result with
                 {
@@ -174,14 +203,15 @@ internal static class ResultCodec
         return milliseconds == 0 ? null : TimeSpan.FromMilliseconds((long)milliseconds - 1);
     }
 
-    private static bool IsKnown(WriteStatus status) => status is >= WriteStatus.Applied and <= WriteStatus.KeyspaceDeleting;
+    private static bool IsKnown(WriteStatus status) => status is >= WriteStatus.Applied and <= WriteStatus.ClaimsNeeded;
 
     private static bool Fits(OutcomeStatus outcome, WriteStatus? write) => outcome switch
     {
         OutcomeStatus.Applied => write == WriteStatus.Applied,
         OutcomeStatus.Rejected =>
             write is WriteStatus.PreconditionFailed or WriteStatus.NotFound or WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LockLost
-                or WriteStatus.LockHeld or WriteStatus.LeaseLimit or WriteStatus.LeaseEnded or WriteStatus.RangeTooLarge,
+                or WriteStatus.LockHeld or WriteStatus.LeaseLimit or WriteStatus.LeaseEnded or WriteStatus.RangeTooLarge or WriteStatus.DuplicateValue
+                or WriteStatus.InvalidDocument,
         >= OutcomeStatus.NeverApplied and <= OutcomeStatus.Unknown => write is null,
         _ => false,
     };

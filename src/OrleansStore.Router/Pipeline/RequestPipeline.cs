@@ -182,7 +182,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router)
         var (started, status, readBytes) = (router.Now, "CallerGaveUp", 0);
         try
         {
-            var result = await request.RouteAsync(router, context, cancellationToken);
+            var result = request.Mask(await request.RouteAsync(router, context, cancellationToken), router, context);
 
             // The silo may have found its store only during the request, and a position without a store has no token.
             _ = context.Seen?.TryBind(router.Status.StoreId);

@@ -62,6 +62,11 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await base.ValidateAsync(router, context, cancellationToken);
+        if (transaction.ComparesIndexes)
+        {
+            router.Environment.RequireIndexes();
+        }
+
         _plan = await WritePlanner.PlanAsync(router, transaction, cancellationToken) with { NeedsOneBucket = NeedsOneBucket };
     }
 
@@ -95,6 +100,19 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         OnlyRecalls ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
         : _plan.Router.Writer.WriteAsync(_plan, identity, context with { OmitsRevision = transaction.OmitsRevision }, cancellationToken);
+
+    public override StoreReply<WriteResult> Mask(StoreReply<WriteResult> result, KeyspaceRouter router, in RequestContext context)
+    {
+        // The refusal does not name its keyspace.
+        foreach (var (keyspace, steps) in result.Result.Refusal is null ? [] : _plan.Keyspaces ?? [(_plan.Router, _plan.Transaction)])
+        {
+            result = IsRefusedIn(steps, result.Result) ? result with { Result = RefusalMask.Apply(result.Result, keyspace, context) } : result;
+        }
+
+        return result;
+
+        static bool IsRefusedIn(Transaction steps, WriteResult refused) => steps.AllOperations.Any(step => step.Key == refused.Refusal!.Document);
+    }
 
     public override string StatusOf(StoreReply<WriteResult> result) => Enum.GetName(result.Result.Status)!;
 

@@ -48,6 +48,10 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
         {
             access.FileRecords();
         }
+        else if (deletion.Namespace == NamespaceId.Indexes)
+        {
+            access.IndexRecords();
+        }
 
         access.Range(KeyRights.Write, deletion.Prefix);
         foreach (var (router, name) in _locks)

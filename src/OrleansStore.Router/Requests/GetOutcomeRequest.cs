@@ -36,6 +36,11 @@ internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallT
     public override ValueTask<StoreReply<OutcomeResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         router.BucketWriter.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
 
+    public override StoreReply<OutcomeResult> Mask(StoreReply<OutcomeResult> result, KeyspaceRouter router, in RequestContext context) =>
+        result.Result.Result is { Refusal: not null } refused
+            ? result with { Result = result.Result with { Result = RefusalMask.Apply(refused, router, context) } }
+            : result;
+
     public override string StatusOf(StoreReply<OutcomeResult> result) => result.Result.Status.ToString();
 
     protected override StoreReply<OutcomeResult> Throttled(KeyspaceRouter router) =>

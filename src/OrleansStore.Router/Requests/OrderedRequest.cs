@@ -43,6 +43,9 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
             ? router.BucketWriter.QueryAsync(_plan.Transaction, context, cancellationToken)
             : router.Writer.WriteAsync(_plan, identity, context, cancellationToken);
 
+    public override StoreReply<WriteResult> Mask(StoreReply<WriteResult> result, KeyspaceRouter router, in RequestContext context) =>
+        result with { Result = RefusalMask.Apply(result.Result, router, context) };
+
     public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
 
     public override ErrorCode? ErrorOf(StoreReply<WriteResult> result) => result.Result.Status switch

@@ -27,7 +27,8 @@ internal sealed class RouterMetrics : IDisposable
     /// <param name="datacenter">A tag of every measurement: one process may hold several routers.</param>
     /// <param name="admission">Counts the running and waiting requests.</param>
     /// <param name="readiness">Reads whether the datacenter should get requests.</param>
-    public RouterMetrics(string datacenter, FairGate admission, Func<Readiness> readiness)
+    /// <param name="indexes">The collections that need an operator.</param>
+    public RouterMetrics(string datacenter, FairGate admission, Func<Readiness> readiness, IndexTroubles indexes)
     {
         _datacenter = new KeyValuePair<string, object?>("datacenter", datacenter);
         _meter = new Meter(MeterName);
@@ -64,6 +65,12 @@ internal sealed class RouterMetrics : IDisposable
                 new KeyValuePair<string, object?>("blocking", group.Key.IsBlocking))),
             "{reason}",
             "Reasons why the datacenter is not ready, and warnings, by code.");
+        _meter.CreateObservableGauge(
+            "orleansstore.indexes.troubled",
+            () => indexes.ListTroubles().CountBy(static trouble => (trouble.Keyspace, State: trouble.Stall is null ? "failed" : "stalled")).Select(group =>
+                new Measurement<int>(group.Value, _datacenter, new("keyspace", group.Key.Keyspace), new("state", group.Key.State))),
+            "{collection}",
+            "Collections with an index that has failed, or whose work has stalled, by keyspace and state.");
     }
 
     /// <summary>The requests of callers, without those that the store makes itself.</summary>

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Files;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
@@ -66,6 +67,7 @@ internal static class StateGrowth
     private static bool Stores(BucketState state, Operation operation) =>
         operation.IsDeletion || operation.IsRead ? Grows(state, operation) : !IsExempt(state, operation);
 
-    // The upkeep of files counts as deleting, because it frees the space of their blocks.
-    private static bool IsExempt(BucketState state, Operation operation) => FileGrowth.IsUpkeep(state.Records, operation) || BackupKeys.IsWrittenBy(operation);
+    // The upkeep of files counts as deleting, because it frees the space of their blocks. So does that of indexes.
+    private static bool IsExempt(BucketState state, Operation operation) =>
+        FileGrowth.IsUpkeep(state.Records, operation) || BackupKeys.IsWrittenBy(operation) || IndexStep.IsUpkeep(operation);
 }

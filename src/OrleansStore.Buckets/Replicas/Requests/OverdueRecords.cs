@@ -52,7 +52,8 @@ internal sealed class OverdueRecords(
         },
         TimeOf(request));
 
-    private static bool IsOfCaller(NamespaceId space) => space != NamespaceId.System && space != NamespaceId.Contents && space != NamespaceId.Versions;
+    private static bool IsOfCaller(NamespaceId space) =>
+        space != NamespaceId.System && space != NamespaceId.Contents && space != NamespaceId.Versions && space != NamespaceId.Indexes;
 
     private static bool IsUnconditional(Transaction transaction) => transaction is { Ordered: null, Guards.IsEmpty: true }
         && transaction.AllOperations.All(static operation => operation.Kind is OperationKind.Put or OperationKind.Delete);

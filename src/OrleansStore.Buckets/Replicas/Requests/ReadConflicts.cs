@@ -12,7 +12,8 @@ internal static class ReadConflicts
 
     public static bool Exist(BucketRequest request, ReadOnlySpan<Entry> entries, BucketState state)
     {
-        if (request is not ReadRequest { IgnoresOtherKeys: true, Key: var key } || key.Namespace == NamespaceId.System || entries.Length > MaxEntries)
+        if (request is not ReadRequest { IgnoresOtherKeys: true, Key: var key } || key.Namespace == NamespaceId.System || key.Namespace == NamespaceId.Indexes
+            || entries.Length > MaxEntries)
         {
             return !entries.IsEmpty;
         }

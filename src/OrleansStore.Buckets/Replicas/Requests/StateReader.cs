@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Queues;
@@ -65,6 +66,11 @@ internal sealed class StateReader(
 
     internal static ScanPage ReadPage(ScanRequest scan, BucketState state, LogIndex index, WallTime? expired = null)
     {
+        if (scan.Index is { } indexScan)
+        {
+            return new IndexReader(scan, indexScan, [state.Records]).Read() with { Revision = state.Revision, AppliedIndex = index };
+        }
+
         // Each record is converted at once, so that a page without values does not hold them.
         var page = ImmutableArray.CreateBuilder<StoreRecord>();
         var shown = state.ReadPage(

@@ -149,6 +149,10 @@ internal sealed class VoteHandler(
         {
             GiveWay(token, request);
         }
+        else if (request.Waits && applied.State.FindNeededClaims(part.Transaction, part, clock.ReadBucketTime()) is { } needed && !applied.State.Knows(part))
+        {
+            Reply(token, request, new Vote(VoteStatus.None, needed));
+        }
         else if (request.Waits && turns.MustWait(request, part.Transaction))
         {
             blocked.AddAside(token, request);

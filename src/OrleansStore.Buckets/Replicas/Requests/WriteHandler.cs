@@ -56,6 +56,10 @@ internal sealed class WriteHandler(
             turns.Observe(request, request.Transaction, rejection);
             responder.Reply(new BucketReply(token, Write: rejection));
         }
+        else if (State.FindNeededClaims(request.Transaction, part: null, command.Stamp) is { } needed)
+        {
+            responder.Reply(new BucketReply(token, Write: needed));
+        }
         else
         {
             proposals.Add(token, request, command);

@@ -14,6 +14,9 @@ internal sealed class BucketSettings(BucketLimits limits, ushort featureLevel = 
     /// <summary>Whether requests are remembered by the slots of their keys, so that a split divides them like the records.</summary>
     public bool RemembersSlots => FeatureLevel >= FeatureLevels.RequestSlots && Policy.SlotBits > 0;
 
+    /// <summary>Whether writes of schemas and documents are checked and indexed.</summary>
+    public bool HasIndexes => FeatureLevel >= FeatureLevels.Indexes;
+
     public StatelessMembers Stateless { get; private set; } = StatelessMembers.None;
 
     /// <summary>Whether the state keeps only these settings, and ignores all other commands.</summary>

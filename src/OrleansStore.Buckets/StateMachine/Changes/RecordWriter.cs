@@ -5,15 +5,17 @@ using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine.Indexes;
 
 namespace OrleansStore.Buckets.StateMachine.Changes;
 
 /// <summary>Puts and removes records, adds their events, and makes the changes that follow from them.</summary>
 /// <remarks>
 /// A change can cause others in the same command: the end of a lease removes its records and sends outbox messages, the removal of a lock's entry deletes its
-/// checkpoint, and the removal of a file writes a trash entry.
+/// checkpoint, and the removal of a file writes a trash entry. The entries of indexes follow their documents.
 /// </remarks>
-internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journal, RecordTable records, OutboxReader outbox, StepEffects effects)
+internal sealed class RecordWriter(
+    BucketSettings settings, ChangeJournal journal, RecordTable records, OutboxReader outbox, StepEffects effects, IndexWriter indexes)
 {
     // The memory of an event, its tombstone and a hidden key.
     private const int RemovalBytes = 256;
@@ -49,6 +51,7 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
         journal.Add(ChangeKind.Put, record, previous, records.SourceOf(previous), isSilent);
         records.Put(record);
         FollowPut(put.Key, replaces);
+        UpdateIndexes(previous, record);
         MoveToTrash(previous, put);
         return replaces ? OperationOutcome.Replaced : OperationOutcome.Created;
     }
@@ -74,6 +77,15 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     {
         journal.Add(ChangeKind.Put, record, previous, records.SourceOf(previous));
         records.Put(record);
+        UpdateIndexes(previous, record);
+    }
+
+    /// <summary>Stores a record of a backup, without an event.</summary>
+    public void Load(PackedRecord record)
+    {
+        var previous = IndexTable.MayConcern(record.Namespace, record.Key.Span) ? records.Find(ByKey.Of(record.Item)) : null;
+        records.Put(record);
+        UpdateIndexes(previous ?? default, record);
     }
 
     public OperationOutcome Delete(StoreKey key, Operation? step = null)
@@ -113,6 +125,7 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
         var isSilent = IsSilent(new StoreKey(record.Namespace, record.Key), record.Value.Span);
         journal.Add(kind, PackedRecord.PackTombstone(mapKey, isSilent ? journal.Revision : journal.BeginChange()), record, source, isSilent);
         FollowRemoval(record);
+        UpdateIndexes(record, default);
         MoveToTrash(record, step);
     }
 
@@ -121,7 +134,11 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     /// <summary>Removes a record that is due. The end of a local lease shares its revision with no other change, so no key has two events in it.</summary>
     public void Expire(PackedRecord due)
     {
-        if (due.Namespace == NamespaceId.System && LocalLease.Read(due.Value.Span) is not null && LeaseId.IsLease(new StoreKey(due.Namespace, due.Key)))
+        if (due.Namespace == NamespaceId.Indexes)
+        {
+            records.Remove(ByKey.Of(due.Item));
+        }
+        else if (due.Namespace == NamespaceId.System && LocalLease.Read(due.Value.Span) is not null && LeaseId.IsLease(new StoreKey(due.Namespace, due.Key)))
         {
             journal.CloseRevision();
             Remove(due, ChangeKind.Expired);
@@ -138,6 +155,14 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
     // A record needs a revision of at least 1, so the first change of a bucket is never silent.
     private bool IsSilent(StoreKey key, ReadOnlySpan<byte> value) =>
         settings.FeatureLevel >= FeatureLevels.Restore && journal.Revision != Revision.None && SilentRecords.Include(key, value);
+
+    private void UpdateIndexes(PackedRecord previous, PackedRecord current)
+    {
+        if ((current.IsValid ? current : previous) is var record && IndexTable.MayConcern(record.Namespace, record.Key.Span) && settings.HasIndexes)
+        {
+            indexes.Follow(previous, current, journal.Time);
+        }
+    }
 
     private void MoveToTrash(PackedRecord ended, Operation? step)
     {
@@ -213,6 +238,7 @@ internal sealed class RecordWriter(BucketSettings settings, ChangeJournal journa
                 sweep ??= new RecordSweep(selection with { ReleasedAt = releases ? journal.BeginChange() : null });
                 sweep.Count(record);
                 journal.AddSwept(sweep, kind, record, view, tables);
+                UpdateIndexes(record, releases ? record : default);
             }
             else if (isDefault && releases)
             {

@@ -85,7 +85,7 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
         foreach (var record in batch)
         {
             record.SetModifyRevision(revision);
-            records.Put(record);
+            writer.Load(record);
         }
 
         journal.DropHistory();
@@ -97,7 +97,7 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
         // If the restore never began here, the records belong to users.
         var removed = 0;
         var loaded = epoch == LastRestore.Epoch ? records.FreezeReader().After(null) : [];
-        foreach (var record in loaded.Where(static record => RestoreRules.IsRestored(record.Namespace)).Take(MaxRemovalsPerAbort))
+        foreach (var record in loaded.Where(static record => RestoreRules.IsLoaded(record.Namespace)).Take(MaxRemovalsPerAbort))
         {
             writer.RemoveOne(record, ChangeKind.Delete);
             removed++;

@@ -137,7 +137,8 @@ internal sealed class PartVoter(
             return false;
         }
 
-        answer = preconditions.FindLeaseObstacle(transaction, succeeded) ?? transactions.Predict(transaction, succeeded);
+        answer = preconditions.FindLeaseObstacle(transaction, succeeded) ?? transactions.CheckDocuments(transaction, succeeded, isPrepared: true, journal.Time)
+            ?? transactions.Predict(transaction, succeeded);
         if ((presumed.HasFalseGuard && rejection is null) || (presumed.OwnFailure is { } failure && failure != BranchFailure.Of(answer)))
         {
             answer = new WriteResult(WriteStatus.Throttled, journal.Revision);
@@ -153,6 +154,12 @@ internal sealed class PartVoter(
 
     private Vote Reject(TransactionPart part, WriteResult reason)
     {
+        if (reason.Status == WriteStatus.ClaimsNeeded)
+        {
+            // This decides nothing. The router repeats the attempt with tickets.
+            return Refuse(part.Id, isInTime: true, reason);
+        }
+
         // One bucket cannot know which of two branches counts. Only a lost lock fails both.
         if (part.Transaction.HasOtherwise && reason.Status != WriteStatus.LockLost)
         {

@@ -55,9 +55,9 @@ internal sealed class RequestDecider(
 
         var answer = loader.IsStep(command.Transaction) ? loader.Run(RestoreStep.Of(command.Transaction)) : transactions.Run(command.Transaction);
 
-        // Rejections are remembered too, because a later attempt could find its guards true. An unknown lease is the exception, because the router registers it
-        // and retries.
-        if (command.Identity.Id.Form != RequestIdForm.None && answer.Status != WriteStatus.LeaseEnded)
+        // Rejections are remembered too, because a later attempt could find its guards true. An unknown lease and missing claims are the exceptions, because
+        // the router provides them and retries.
+        if (command.Identity.Id.Form != RequestIdForm.None && answer.Status is not (WriteStatus.LeaseEnded or WriteStatus.ClaimsNeeded))
         {
             requests.Remember(command.Identity, command.Content, answer, requests.SlotsOf(command.Identity, command.Transaction));
         }

@@ -1,20 +1,24 @@
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine.Changes;
+using OrleansStore.Buckets.StateMachine.Indexes;
 using OrleansStore.Buckets.Steps;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Buckets.StateMachine.Transactions;
 
 /// <summary>Checks the guards, locks and leases that a transaction depends on. Changes nothing.</summary>
-internal sealed class Preconditions(BucketSettings settings, ChangeJournal journal, RecordTable records, LeaseReader leases)
+internal sealed class Preconditions(
+    BucketSettings settings, ChangeJournal journal, RecordTable records, LeaseReader leases, IndexTable indexes, ClaimTable claims)
 {
     /// <summary>Returns the index of the first guard that does not hold, or -1 if all hold.</summary>
     public int FindFailedGuard(Transaction transaction)
     {
         for (var i = 0; i < transaction.Guards.Length; i++)
         {
-            if (!Holds(transaction.Guards[i]))
+            if (!Holds(transaction.Guards[i], transaction))
             {
                 return i;
             }
@@ -46,7 +50,7 @@ internal sealed class Preconditions(BucketSettings settings, ChangeJournal journ
     {
         foreach (var guard in transaction.Guards)
         {
-            if (guard.Kind == GuardKind.HoldsLock && !Holds(guard))
+            if (guard.Kind == GuardKind.HoldsLock && !Holds(guard, transaction))
             {
                 return true;
             }
@@ -61,8 +65,16 @@ internal sealed class Preconditions(BucketSettings settings, ChangeJournal journ
             ? new WriteResult(obstacle, journal.Revision)
             : null;
 
-    private bool Holds(Guard guard)
+    private bool Holds(Guard guard, Transaction transaction)
     {
+        if (guard.Field is CompareField.Schema or CompareField.Holders)
+        {
+            return FieldComparison.Of(guard).MatchesNumber(
+                guard.Field == CompareField.Holders ? claims.CountHolders(guard.Key, ClaimTicket.Of(transaction))
+                : indexes.FindCopy(CollectionName.OfDocument(guard.Key)) is { Exists: true } copy ? (Int128)copy.Version
+                : long.MaxValue);
+        }
+
         if (guard.Kind == GuardKind.HoldsLock)
         {
             return LockQueue.IsHeldFrom(records.Reader, guard.Key);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
@@ -13,7 +14,7 @@ namespace OrleansStore.Buckets.StateMachine.Transactions;
 /// <remarks>It does not look at request ids or at the locks of prepared parts.</remarks>
 internal sealed class TransactionRunner(
     BucketSettings settings, ChangeJournal journal, RecordTable records, LeaseReader leases, Preconditions preconditions, StepEffects effects,
-    PlanApplier applier)
+    PlanApplier applier, DocumentRules documents)
     : IEvaluatedBucket
 {
     private static readonly ImmutableArray<OperationOutcome> OneCreated = [OperationOutcome.Created];
@@ -27,7 +28,12 @@ internal sealed class TransactionRunner(
     {
         if (transaction.Ordered is { } ordered)
         {
-            return Run(Plan.Of(ordered));
+            return Run(transaction, Plan.Of(ordered));
+        }
+
+        if (IndexStep.IsStep(transaction))
+        {
+            return documents.RunStep(transaction);
         }
 
         var rejection = preconditions.FindRejection(transaction);
@@ -36,11 +42,32 @@ internal sealed class TransactionRunner(
             return rejection;
         }
 
-        var result = preconditions.FindLeaseObstacle(transaction, succeeded: rejection is null) ?? Perform(transaction, succeeded: rejection is null);
+        var succeeded = rejection is null;
+        var result = preconditions.FindLeaseObstacle(transaction, succeeded) ?? CheckDocuments(transaction, succeeded, isPrepared: false, journal.Time)
+            ?? Perform(transaction, succeeded);
         return transaction.IsNotFound(result.Operations.AsSpan()) ? result with { Status = WriteStatus.NotFound } : result;
     }
 
-    /// <summary>Performs all steps of a branch, or none if one of them fails. The caller has checked the guards and leases.</summary>
+    /// <summary>Returns why the documents of a branch cannot be written, or cannot be yet; null if they can, or if a step fails. Changes nothing.</summary>
+    public WriteResult? CheckDocuments(Transaction transaction, bool succeeded, bool isPrepared, WallTime now)
+    {
+        var branch = transaction.BranchOf(succeeded);
+        if (!documents.Concern(branch))
+        {
+            return null;
+        }
+
+        if (IsPlain(transaction, branch))
+        {
+            return documents.Check(transaction, succeeded, isPrepared, now);
+        }
+
+        var evaluation = Begin(Plan.Of(transaction, branch));
+        _ = evaluation.Run();
+        return evaluation.HasFailed ? null : documents.Check(transaction, succeeded, isPrepared, now, evaluation.Changes);
+    }
+
+    /// <summary>Performs all steps of a branch, or none if one of them fails. The caller has checked the guards, leases and documents.</summary>
     public WriteResult Perform(Transaction transaction, bool succeeded)
     {
         if (!transaction.UsesRanges && transaction.BranchOf(succeeded) is [{ Kind: OperationKind.Put } put])
@@ -48,9 +75,8 @@ internal sealed class TransactionRunner(
             return Applied(applier.Write(put) == OperationOutcome.Created ? OneCreated : OneReplaced, [], succeeded);
         }
 
-        // Puts and deletes cannot fail, so they need no plan.
         var branch = transaction.BranchOf(succeeded);
-        return !transaction.UsesRanges && branch.All(static step => step.Kind is OperationKind.Put or OperationKind.Delete)
+        return IsPlain(transaction, branch)
             ? Applied(ImmutableArray.CreateRange(branch, static (step, target) => target.Write(step), applier), [], succeeded)
             : RunBranch(transaction, succeeded, applies: true);
     }
@@ -78,10 +104,14 @@ internal sealed class TransactionRunner(
     RecordsAsOf? IEvaluatedBucket.ReadPast(Revision revision, KeyRange range) =>
         RecordsAsOf.At(records.Reader, journal.History.Current, revision, range, journal.UnloggedEvents);
 
+    // Puts and deletes cannot fail, so they need no plan.
+    private static bool IsPlain(Transaction transaction, ImmutableArray<Operation> branch) =>
+        !transaction.UsesRanges && branch.All(static step => step.Kind is OperationKind.Put or OperationKind.Delete);
+
     private Evaluation Begin(Plan plan) =>
         new(plan, this, new RecordsAsOf(records.Reader), plan.MayOverlap ? journal.Revision.Next : journal.RevisionOfNextChange, journal.Time);
 
-    private WriteResult Run(Plan plan)
+    private WriteResult Run(Transaction transaction, Plan plan)
     {
         var (before, evaluation) = (journal.Revision, Begin(plan));
         var steps = evaluation.Run();
@@ -89,6 +119,12 @@ internal sealed class TransactionRunner(
         {
             var failures = new OrderedResult(WithoutRecords(steps)) { CompactionMark = CompactionMark };
             return new WriteResult(WriteStatus.PreconditionFailed, before) { FailedGuard = 0, Ordered = failures };
+        }
+
+        if (documents.Concern(transaction.AllOperations)
+            && documents.Check(transaction, succeeded: true, isPrepared: false, journal.Time, evaluation.Changes) is { } refusal)
+        {
+            return refusal;
         }
 
         applier.Apply(plan, evaluation, outcomes: []);

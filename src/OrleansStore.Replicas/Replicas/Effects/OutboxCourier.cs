@@ -11,8 +11,11 @@ internal sealed class OutboxCourier(WorkGroup work)
 {
     private volatile IErrandCarrier? _carrier;
 
+    /// <summary>The keepers of indexes, which also need the router.</summary>
+    public IndexKeeperPosts IndexKeepers { get; } = new(work);
+
     /// <summary>Sets the router that carries the requests to other buckets. Until then, deliveries fail and are retried.</summary>
-    public void UseCarrier(IErrandCarrier carrier) => _carrier = carrier;
+    public void UseCarrier(IErrandCarrier carrier) => IndexKeepers.Carrier = _carrier = carrier;
 
     /// <summary>Starts a delivery and posts its result to the bucket. A bucket that was unloaded meanwhile delivers again when it is reloaded.</summary>
     public void Deliver(BucketId bucket, Mailbox mailbox, ErrandDelivery delivery) => work.Run("outbox-delivery", async () =>

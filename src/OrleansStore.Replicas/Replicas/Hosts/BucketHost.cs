@@ -499,6 +499,11 @@ internal sealed class BucketHost : IThreadPoolWorkItem, IRequestHost
             _services.Loaded.Monitor(this);
         }
 
+        if (replica.State.IndexWork > 0 && replica.IsAwakeLeader && !_services.Work.IsStopping)
+        {
+            _services.Outbox.IndexKeepers.Report(Bucket, replica.State.IndexWork);
+        }
+
         _sleep.SetDueTime(replica.WakeAt);
         if (Snapshots.NeedsReload(replica))
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Service.Paging;
 using OrleansStore.Service.Replicas.Calls;
@@ -61,6 +62,11 @@ internal sealed class SiloScanner(
     /// <summary>Reads one view after the other, so that only one cursor is open. The bound falls quickly, and most views then cost a single seek.</summary>
     private static ScanPage Read(ScanRequest request, IEnumerable<ReplicaView> views)
     {
+        if (request.Index is { } index)
+        {
+            return new IndexReader(request, index, [.. views.Select(static view => view.Records)]).Read();
+        }
+
         var range = RangeOf(request);
         if (request.IncludeTotals)
         {

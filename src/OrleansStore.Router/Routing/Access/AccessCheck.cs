@@ -58,6 +58,10 @@ internal readonly ref struct AccessCheck
         {
             FileRecords();
         }
+        else if (key.Namespace == NamespaceId.Indexes)
+        {
+            IndexRecords();
+        }
         else if (key.Namespace == NamespaceId.Fronts)
         {
             FrontRecords(action);
@@ -86,6 +90,10 @@ internal readonly ref struct AccessCheck
         else if (space.BelongsToFiles)
         {
             FileRecords();
+        }
+        else if (space == NamespaceId.Indexes)
+        {
+            IndexRecords();
         }
         else if (space == NamespaceId.Fronts)
         {
@@ -118,6 +126,10 @@ internal readonly ref struct AccessCheck
     /// <summary>Refuses the direct use of the records of files, in every mode.</summary>
     public void FileRecords() => _decision.Deny(
         new Denial(_decision.Caller, ErrorCode.Forbidden, "Only the store can use the records of files. Use the file API.") { IsEnforced = true });
+
+    /// <summary>Refuses the direct use of the records of indexes, in every mode.</summary>
+    public void IndexRecords() => _decision.Deny(
+        new Denial(_decision.Caller, ErrorCode.Forbidden, "Only the store can use the records of indexes. Query the collection.") { IsEnforced = true });
 
     /// <summary>Requires a right for one key or lock name.</summary>
     public void Key(KeyRights right, StoreKey key)

@@ -24,7 +24,7 @@ internal sealed class VoteTracker(BucketCommand command, bool waits, RouterOptio
             WriteStatus.Throttled => Throttle(vote.Result.RetryAfter),
             WriteStatus.OutcomeUnknown => AttemptVerdict.Lost,
             WriteStatus.RequestExpired => Settle(MayBeInFlight ? None(WriteStatus.OutcomeUnknown, TimeSpan.Zero) : vote),
-            WriteStatus.LockHeld when MayBeInFlight && command is PrepareCommand => StopWaiting(),
+            WriteStatus.LockHeld or WriteStatus.ClaimsNeeded when MayBeInFlight && command is PrepareCommand => StopWaiting(),
 
             // The refusal applies only to this attempt.
             _ => MayBeInFlight ? Throttle(vote.Result.RetryAfter) : Settle(vote),

@@ -9,7 +9,7 @@ internal sealed class WriteTracker : RequestTracker<WriteResult>
     // The time for a new snapshot to replace the log and free disk space.
     private static readonly TimeSpan FreeSpaceDelay = TimeSpan.FromMilliseconds(300);
 
-    private readonly Transaction _transaction;
+    private Transaction _transaction;
     private readonly RequestIdentity _callers;
     private readonly WriteTicket? _ticket;
 
@@ -45,6 +45,9 @@ internal sealed class WriteTracker : RequestTracker<WriteResult>
         // so JudgeReply does not return that status if one may be in flight.
         _ticket is not null && Answer is { Status: WriteStatus.NeverApplied or WriteStatus.RequestExpired };
 
+    /// <summary>Gives the later attempts tickets for unique values. The id and the fingerprint stay the same.</summary>
+    public void UseTickets(byte[]? tickets) => _transaction = _transaction.WithTickets(tickets);
+
     public override BucketRequest CreateAttempt(MonotonicTime deadline) =>
         new WriteRequest(_ticket?.Identity ?? _callers, _transaction, deadline, RemembersRejection: _ticket is null);
 
@@ -53,6 +56,7 @@ internal sealed class WriteTracker : RequestTracker<WriteResult>
         WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed => Settle(write),
         WriteStatus.IdempotencyMismatch or WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld => Settle(write),
         WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LeaseEnded or WriteStatus.LeaseLimit => Settle(write),
+        WriteStatus.DuplicateValue or WriteStatus.InvalidDocument or WriteStatus.ClaimsNeeded => Settle(write),
 
         // A range that failed in the log is remembered, unlike one that the leader refused beforehand.
         WriteStatus.RangeTooLarge when write.DurableCopies > 0 => Settle(write),

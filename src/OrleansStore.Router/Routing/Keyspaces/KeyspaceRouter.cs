@@ -6,6 +6,7 @@ using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Deletions;
+using OrleansStore.Service.Routing.Indexes;
 using OrleansStore.Service.Routing.Leases;
 using OrleansStore.Service.Routing.Reads;
 using OrleansStore.Service.Routing.Routes;
@@ -50,6 +51,7 @@ internal sealed class KeyspaceRouter
         var transactions = new TransactionCoordinator(environment, participants, Decisions, formerResults);
         Writer = new KeyspaceWriter(environment, routes, Quotas, BucketWriter, transactions, formerResults);
         Deleter = new PrefixDeleter(environment, routes, directory, Locks, transactions);
+        Indexes = new KeyspaceIndexes(environment, routes, Reader, Scanner, BucketWriter, Deleter);
 
         Endpoints = new EndpointRegistry(environment, routes, Reader, BucketWriter);
         Reporter = new StatusReporter(environment, routes);
@@ -81,6 +83,8 @@ internal sealed class KeyspaceRouter
     public DecisionSender Decisions { get; }
 
     public PrefixDeleter Deleter { get; }
+
+    public KeyspaceIndexes Indexes { get; }
 
     public LockLocator Locks { get; }
 

@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Routing.Indexes;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
@@ -20,4 +21,8 @@ internal sealed class OutboxCarrier(KeyspaceDirectory directory) : IErrandCarrie
         ArgumentNullException.ThrowIfNull(settlement);
         return directory.Find(bucket.Keyspace)?.Decisions.SettleAsync(bucket, settlement, cancellationToken) ?? ValueTask.CompletedTask;
     }
+
+    /// <inheritdoc/>
+    IIndexKeeper? IErrandCarrier.CreateIndexKeeper(BucketId bucket) =>
+        directory.Find(bucket.Keyspace) is { } router ? new BucketIndexKeeper(router.Indexes, bucket) : null;
 }

@@ -25,7 +25,7 @@ internal sealed class RouterEnvironment : IDisposable
         (Datacenter, Client, Status, Time, Options) = (datacenter, client, status, time, options);
         Random = new LockedRandom(random);
         Admission = new FairGate(options.MaxInFlight, options.MaxScans, time, () => client.Distance);
-        Metrics = new RouterMetrics(datacenter, Admission, () => status.Readiness);
+        Metrics = new RouterMetrics(datacenter, Admission, () => status.Readiness, Indexes);
         FanOut = new FanOut(options.MaxInFlight / 2);
         TransactionMemory = new ReplyBudget(() => client.Memory.TransactionBytes, time);
         TopologyAdopted = new Signal(time);
@@ -72,6 +72,8 @@ internal sealed class RouterEnvironment : IDisposable
     public ReplyBudget TransactionMemory { get; }
 
     public AgeClock Ages { get; } = new();
+
+    public IndexTroubles Indexes { get; } = new();
 
     /// <summary>The access control of this process. It reads its records through a router, so it is attached once the routers exist.</summary>
     public AccessControl Access
@@ -130,6 +132,17 @@ internal sealed class RouterEnvironment : IDisposable
             ? $"This datacenter is not ready: {reason}"
             : "A feature level, topology or upload that the request needs was not available in time. Try again.",
         isTransient: true);
+
+    /// <summary>Refuses a request that needs indexes while a replica may not know them.</summary>
+    /// <exception cref="StoreException">The store has a lower feature level, or this datacenter has not learned its level yet.</exception>
+    public void RequireIndexes()
+    {
+        if (Client.FeatureFloor < FeatureLevels.Indexes)
+        {
+            throw Status.NotReadyReason is not null ? CreateTimeout() : new StoreException(
+                ErrorCode.NotUpgraded, $"Collections need feature level {FeatureLevels.Indexes}. Upgrade all datacenters, and finalize the upgrade.");
+        }
+    }
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = Options.ThrottleDelay };
 

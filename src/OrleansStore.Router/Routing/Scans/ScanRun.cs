@@ -87,6 +87,11 @@ internal sealed class ScanRun(
             return await CountAsync(new Queue<BucketId>(buckets));
         }
 
+        if (request.Index is not null)
+        {
+            return await MergeAsync(new Queue<BucketId>(buckets));
+        }
+
         var selection = new ScanSelection(request, buckets, bound) { SavesRounds = Silos?.AreNearWithDistantLeaders(buckets) == true };
         if (!await TryReadAsync(selection.TryTakeWork, selection.Add))
         {
@@ -106,16 +111,25 @@ internal sealed class ScanRun(
     private async ValueTask<ScanReply> CountAsync(Queue<BucketId> buckets)
     {
         var count = 0L;
-        return await TryReadAsync(TryTakeBucket, (_, page) => count += page.Totals!.Value.Count)
+        return await TryReadAsync(EachOf(buckets), (_, page) => count += page.Totals!.Value.Count)
             ? new ScanReply(ReadStatus.Found, [], null) { Totals = default(PageTotals) with { Count = count } }
             : Failed();
-
-        bool TryTakeBucket(out BucketId bucket, out ScanRequest page)
-        {
-            page = request;
-            return buckets.TryDequeue(out bucket);
-        }
     }
+
+    /// <summary>Reads a whole page from each bucket, because an entry and its document must be read at one instant.</summary>
+    private async ValueTask<ScanReply> MergeAsync(Queue<BucketId> buckets)
+    {
+        var merged = PageMerge.Join(request, []);
+        return await TryReadAsync(EachOf(buckets), (_, page) => merged = PageMerge.Join(request, [merged, page]))
+            ? new ScanReply(ReadStatus.Found, merged.Records, merged.Next)
+            : Failed();
+    }
+
+    private TakeWork EachOf(Queue<BucketId> buckets) => (out bucket, out page) =>
+    {
+        page = request;
+        return buckets.TryDequeue(out bucket);
+    };
 
     /// <summary>Whether no key can be in the range.</summary>
     internal static bool IsEmptyRange(ScanRequest request)

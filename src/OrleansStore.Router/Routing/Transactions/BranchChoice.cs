@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Service.Routing.Transactions;
 
@@ -8,13 +9,13 @@ internal sealed class BranchChoice(SplitTransaction split)
 {
     // The share that has reported a false guard.
     private int? _falseGuard;
-    private (int Share, BranchFailure Own, BranchFailure Whole)? _failure;
+    private (int Share, BranchFailure Own, BranchFailure Whole, IndexRefusal? Details)? _failure;
 
     /// <summary>Whether all guards are presumed to hold.</summary>
     public bool Succeeded => _falseGuard is null;
 
     /// <summary>The result if the branch is presumed to fail; otherwise null.</summary>
-    public WriteResult? Rejection => _failure?.Whole.ToResult(Revision.None);
+    public WriteResult? Rejection => _failure is { } failure ? failure.Whole.ToResult(Revision.None) with { Refusal = failure.Details } : null;
 
     public Presumption For(int share) => new(!Succeeded, _falseGuard == share, _failure?.Whole, _failure?.Share == share ? _failure?.Own : null);
 
@@ -45,5 +46,5 @@ internal sealed class BranchChoice(SplitTransaction split)
     }
 
     public void PresumeFailure(int share, WriteResult failure) =>
-        _failure = (share, BranchFailure.Of(failure), BranchFailure.Of(split.Explain(share, failure, Succeeded)));
+        _failure = (share, BranchFailure.Of(failure), BranchFailure.Of(split.Explain(share, failure, Succeeded)), failure.Refusal);
 }

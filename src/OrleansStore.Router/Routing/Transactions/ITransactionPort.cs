@@ -1,5 +1,7 @@
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Service.Routing.Claims;
 
 namespace OrleansStore.Service.Routing.Transactions;
 
@@ -30,6 +32,9 @@ internal interface ITransactionPort
     /// <summary>Registers the leases that a share names in its bucket.</summary>
     /// <returns>The failure; null if another attempt may succeed.</returns>
     ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share);
+
+    /// <inheritdoc cref="ClaimRun.TryAcquireAsync"/>
+    Task<WriteResult?> AcquireClaimsAsync(ClaimRun claims, BucketId bucket, NeededClaims needed, Predicate<StoreKey> isWritten);
 
     /// <summary>Waits before the next attempt.</summary>
     /// <returns>False if no time is left for it, or the plan is outdated.</returns>

@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Claims;
 using OrleansStore.Service.Routing.Leases;
 using OrleansStore.Service.Routing.Routes;
 
@@ -101,6 +102,10 @@ internal sealed class ParticipantCaller(RouterEnvironment environment, KeyspaceR
         };
         return new WriteResult(status, Revision.None) { RetryAfter = failure.RetryAfter };
     }
+
+    /// <summary>Returns the sender of steps on the indexes of a bucket's keyspace; null if that is deleted.</summary>
+    public StepSender? StepsFor(BucketId bucket, RequestContext context, RequestClock clock) =>
+        RoutesOf(bucket) is { } own ? new StepSender(environment, own, context, clock) : null;
 
     /// <summary>Returns null if the keyspace of the bucket is deleted or not known here yet.</summary>
     private KeyspaceRoutes? RoutesOf(BucketId bucket) => bucket.Keyspace == routes.Map.Keyspace ? routes : keyspaces.FindRoutes(bucket.Keyspace);

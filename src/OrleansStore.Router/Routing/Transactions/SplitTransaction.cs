@@ -133,13 +133,15 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
     /// <summary>Converts the failure of a share into the failure of the whole transaction.</summary>
     public WriteResult Explain(int share, WriteResult result, bool succeeded = true) => Shares[share].Explain(result, succeeded);
 
-    /// <summary>Orders the failures of the whole transaction as a single bucket would find them: locks, guards, leases, and then steps.</summary>
+    /// <summary>Orders the failures of the whole transaction as a single bucket would find them: locks, guards, leases, steps, and documents.</summary>
     public static (int Stage, int Index) RankOf(WriteResult failure) => failure switch
     {
         { FailedGuard: { } guard } => (1, guard),
         { Status: WriteStatus.LeaseLimit } => (2, 0),
         { FailedStep: { } step } => (3, step),
         { Status: WriteStatus.RangeTooLarge } => (4, 0),
+        { Status: WriteStatus.InvalidDocument } => (5, 0),
+        { Status: WriteStatus.DuplicateValue } => (6, 0),
         _ => (0, 0),
     };
 

@@ -1,6 +1,8 @@
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Claims;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Sessions;
 
@@ -16,8 +18,9 @@ internal sealed class TransactionCoordinator(
     public async ValueTask<(RequestId Id, WriteResult Result)> TransactAsync(
         SplitTransaction split, RequestIdentity callersId, RequestContext context, RequestClock clock, CancellationToken cancellationToken)
     {
-        // A caller may later query the outcome of its own id, so such a transaction must go through the logs. Only votes can choose a branch.
-        if (split.Whole is { IsReadOnly: true, HasOtherwise: false } && callersId.Id.Form != RequestIdForm.Opaque
+        // A caller may later query the outcome of its own id, so such a transaction must go through the logs. Only votes can choose a branch, and
+        // only locks can keep the records of indexes unchanged, because those have no history.
+        if (split.Whole is { IsReadOnly: true, HasOtherwise: false, ComparesIndexes: false } && callersId.Id.Form != RequestIdForm.Opaque
             && await ReadAsync(split, context, clock) is { } read)
         {
             return (callersId.Id, read);
@@ -56,7 +59,7 @@ internal sealed class TransactionCoordinator(
             {
                 // Only a result that the buckets remember also holds for an attempt of an earlier plan.
                 var bindsAll = result.Status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.LockLost
-                    or WriteStatus.OutOfRange or WriteStatus.NotANumber;
+                    or WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.DuplicateValue or WriteStatus.InvalidDocument;
                 return bindsAll ? result : unknown ?? result;
             }
 
@@ -129,6 +132,11 @@ internal sealed class TransactionCoordinator(
             _ = decisions.SendAsync([.. split.Shares.Select((share, i) => (share.Bucket, ids[i]))], verdict);
 
         public ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share) => participants.OpenLeasesAsync(share, context, clock);
+
+        public Task<WriteResult?> AcquireClaimsAsync(ClaimRun claims, BucketId bucket, NeededClaims needed, Predicate<StoreKey> isWritten) =>
+            participants.StepsFor(bucket, context, clock) is { } steps
+                ? claims.TryAcquireAsync(steps, needed, isWritten)
+                : Task.FromResult<WriteResult?>(new WriteResult(WriteStatus.Unavailable, Revision.None));
 
         public async ValueTask<bool> PauseAsync(int attempt)
         {

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Service.Routing.Claims;
 
 namespace OrleansStore.Service.Routing.Transactions;
 
@@ -25,6 +27,9 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
     private readonly int _count = split.Shares.Length;
     private readonly BranchChoice _branch = new(split);
+
+    // Null until a participant needs claims.
+    private ClaimRun? _claims;
 
     // 1 once the abort of the current attempt has been sent.
     private int _isAborted;
@@ -64,6 +69,16 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
                 return result;
             }
 
+            if (!isCorrected && Array.Exists(votes, NeedsClaims))
+            {
+                if (await AcquireClaimsAsync(votes) is { } failure)
+                {
+                    return Array.Exists(votes, IsDone) ? new WriteResult(WriteStatus.OutcomeUnknown, Revision.None) : failure;
+                }
+
+                isCorrected = true;
+            }
+
             if (isCorrected && attempt == 0)
             {
                 continue;
@@ -83,6 +98,24 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     private static bool IsDead(Vote vote) => vote.Status == VoteStatus.None && vote.Result.Status != WriteStatus.OutcomeUnknown;
 
     private static bool HasGivenWay(Vote vote) => vote is { Status: VoteStatus.None, Result.Status: WriteStatus.LockHeld };
+
+    private static bool NeedsClaims(Vote vote) => vote.Result.Status == WriteStatus.ClaimsNeeded;
+
+    private async ValueTask<WriteResult?> AcquireClaimsAsync(Vote[] votes)
+    {
+        foreach (var (share, vote) in split.Shares.Zip(votes).Where(static each => NeedsClaims(each.Second)))
+        {
+            var needed = NeededClaims.Of(vote.Result);
+            var isWritten = (StoreKey key) =>
+                split.Shares.Any(other => other.Bucket.Keyspace == share.Bucket.Keyspace && ClaimRun.Writes(other.Transaction, needed.Succeeded, key));
+            if (await port.AcquireClaimsAsync(_claims ??= new ClaimRun(), share.Bucket, needed, isWritten.Invoke) is { } failure)
+            {
+                return failure;
+            }
+        }
+
+        return null;
+    }
 
     private WriteResult Merge(Vote[] votes, Revision revision) =>
         _branch.Rejection ?? split.Merge(Array.ConvertAll(votes, static vote => vote.Result), revision, _branch.Succeeded);
@@ -122,7 +155,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     private async Task<Vote> VoteAsync(PartId[] ids, int share)
     {
         var vote = await port.AskAsync(split.Shares[share], Prepare(ids, share), waits: true);
-        if (HasGivenWay(vote) || vote is { Status: VoteStatus.No, IsObjection: false, Result.Status: WriteStatus.Throttled })
+        if (HasGivenWay(vote) || NeedsClaims(vote) || vote is { Status: VoteStatus.No, IsObjection: false, Result.Status: WriteStatus.Throttled })
         {
             // The other votes may be waiting for a transaction that needs the keys of this one. A final failure lets them finish, so that it is ranked.
             Abort(ids);
@@ -198,9 +231,10 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             }
         }
 
+        var (bucket, steps) = (split.Shares[share].Bucket, split.Shares[share].Transaction);
         return new PrepareCommand(
             WallTime.Zero,
-            new TransactionPart(ids[share], others.MoveToImmutable(), ResolveAfter, identity, split.Shares[share].Transaction)
+            new TransactionPart(ids[share], others.MoveToImmutable(), ResolveAfter, identity, steps.WithTickets(_claims?.TicketsFor(bucket.Keyspace, steps)))
             {
                 Presumed = _branch.For(share),
                 GivenContent = split.FindContent(split.Shares[share]),
@@ -226,7 +260,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
         // With two branches, the buckets remember the failure of the whole transaction.
         return Enumerable.Range(0, _count)
-            .Where(i => votes[i] is { Status: VoteStatus.No, IsObjection: false, Result.Status: not WriteStatus.Throttled })
+            .Where(i => votes[i] is { Status: VoteStatus.No, IsObjection: false, Result.Status: not (WriteStatus.Throttled or WriteStatus.ClaimsNeeded) })
             .Where(i => split.Whole.HasOtherwise || votes[i].Result.Status != WriteStatus.LeaseEnded)
             .Select(i => split.Whole.HasOtherwise ? votes[i].Result with { Revision = Revision.None } : split.Explain(i, votes[i].Result))
             .MinBy(SplitTransaction.RankOf);
@@ -258,7 +292,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             {
                 port.LearnTime(bucket, vote.Time);
             }
-            else if (IsDead(vote) && !HasGivenWay(vote) && !ReferenceEquals(vote, Unsent))
+            else if (IsDead(vote) && !HasGivenWay(vote) && !NeedsClaims(vote) && !ReferenceEquals(vote, Unsent))
             {
                 return split.Explain(i, vote.Result);
             }

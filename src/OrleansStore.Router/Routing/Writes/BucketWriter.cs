@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Placement;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Claims;
 using OrleansStore.Service.Routing.Leases;
 using OrleansStore.Service.Routing.Routes;
 using OrleansStore.Service.Routing.Sessions;
@@ -166,6 +168,11 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
                 result = await _leases.FollowUpAsync(write, tracker, result);
             }
 
+            if (result.Status == WriteStatus.ClaimsNeeded)
+            {
+                result = await RetryWithTicketsAsync(write, tracker, result);
+            }
+
             return tracker.IsAnswerUncertain ? await ConfirmRejectionAsync(write, id, result) : result;
         }
         catch (BucketSplitException)
@@ -182,6 +189,26 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
 
             throw;
         }
+    }
+
+    /// <summary>Claims the unique values that a write gains, and repeats it under the same id. The bucket has not remembered its refusal.</summary>
+    private async Task<WriteResult> RetryWithTicketsAsync(PendingWrite write, WriteTracker tracker, WriteResult result)
+    {
+        var (claims, steps) = (new ClaimRun(), new StepSender(environment, routes, write.Context, write.Clock));
+        while (result.Status == WriteStatus.ClaimsNeeded)
+        {
+            var needed = NeededClaims.Of(result);
+            if (await claims.TryAcquireAsync(steps, needed, key => ClaimRun.Writes(write.Transaction, needed.Succeeded, key)) is { } failure)
+            {
+                return tracker.MayBeInFlight ? tracker.GiveUp() : failure;
+            }
+
+            tracker.UseTickets(claims.Tickets);
+            result = await environment.Caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
+            result = LeaseRegistrar.NeedsFollowUp(result) ? await _leases.FollowUpAsync(write, tracker, result) : result;
+        }
+
+        return result;
     }
 
     /// <summary>Returns null if no attempt was decided before the split. None can be afterwards, because all carry the older number of splits.</summary>

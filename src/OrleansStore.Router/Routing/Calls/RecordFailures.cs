@@ -1,6 +1,8 @@
-namespace OrleansStore.Files.Records;
+using OrleansStore.Indexes;
 
-/// <summary>Turns the status of a read or write that was not served into the error of the file request that needed it.</summary>
+namespace OrleansStore.Service.Routing.Calls;
+
+/// <summary>Turns the status of a read or write that was not served into the error of the request that needed it.</summary>
 internal static class RecordFailures
 {
     public static StoreException Of(ReadStatus status) => status switch
@@ -10,11 +12,15 @@ internal static class RecordFailures
         _ => Unavailable(),
     };
 
+    public static StoreException Of(WriteResult result) => result.Status is WriteStatus.DuplicateValue or WriteStatus.InvalidDocument
+        ? new(result.Status == WriteStatus.DuplicateValue ? ErrorCode.DuplicateValue : ErrorCode.InvalidDocument, IndexRefusal.Describe(result))
+        : Of(result.Status);
+
     public static StoreException Of(WriteStatus status) => status switch
     {
         WriteStatus.Throttled => Throttled(),
         WriteStatus.OutcomeUnknown or WriteStatus.RequestExpired => new(
-            ErrorCode.OutcomeUnknown, "The write may or may not take effect. Repeat it with the same idempotency key, or read the file.", isTransient: true),
+            ErrorCode.OutcomeUnknown, "The write may or may not take effect. Repeat it with the same idempotency key, or read the data.", isTransient: true),
         WriteStatus.DiskFull => new(ErrorCode.DiskFull, "The free disk space is below the reserve. Nothing changed. Delete data or add space.", true),
         WriteStatus.MemoryFull => new(ErrorCode.MemoryFull, "The memory of the store is used up. Nothing changed. Delete data or add memory.", true),
         WriteStatus.QuotaExceeded => new(
@@ -29,5 +35,5 @@ internal static class RecordFailures
     private static StoreException Throttled() => new(ErrorCode.Throttled, "The store is at a limit. Try again in a moment.", isTransient: true);
 
     private static StoreException Unavailable() =>
-        new(ErrorCode.Unavailable, "No majority of the datacenters that hold the file answered in time. Try again.", isTransient: true);
+        new(ErrorCode.Unavailable, "No majority of the datacenters that hold the data answered in time. Try again.", isTransient: true);
 }
