@@ -32,7 +32,7 @@ public sealed class OutcomeUnknownException : StoreException
 
     /// <summary>Returns the revision of the write if it took effect, or null if it never will.</summary>
     /// <exception cref="OutcomeUnknownException">The store did not determine that.</exception>
-    internal async ValueTask<Revision?> SettleAsync(IStore store, StoreKey key, OutcomeOptions options, CancellationToken cancellationToken)
+    internal async ValueTask<WriteResult?> SettleAsync(IStore store, StoreKey key, OutcomeOptions options, CancellationToken cancellationToken)
     {
         OutcomeResult settled;
         try
@@ -46,7 +46,7 @@ public sealed class OutcomeUnknownException : StoreException
 
         return settled.Status switch
         {
-            OutcomeStatus.Applied => settled.Result!.Revision,
+            OutcomeStatus.Applied => settled.Result!,
             OutcomeStatus.Rejected or OutcomeStatus.NeverApplied => null,
             _ => throw this,
         };

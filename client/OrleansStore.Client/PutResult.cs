@@ -25,7 +25,8 @@ public sealed class PutResult
 
     /// <summary>Whether a refusal may be caused by one record, and not apply to the others.</summary>
     internal static bool IsOfOnePut(StoreException error) => error.Code
-        is ErrorCode.BadRequest or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.Forbidden or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit;
+        is ErrorCode.BadRequest or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.Forbidden or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit
+        or ErrorCode.DuplicateValue or ErrorCode.InvalidDocument;
 
     internal PutResult WithKey(StoreKey key) => Outcome is null
         ? new((Error as OutcomeUnknownException)?.WithKey(key) ?? Error!) { Key = key }

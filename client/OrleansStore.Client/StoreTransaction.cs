@@ -140,7 +140,7 @@ public sealed class StoreTransaction
     public void When(Guard guard)
     {
         ArgumentNullException.ThrowIfNull(guard);
-        _round.AddGuard((_namespace?.Qualify(guard) ?? guard).In(_round.NameOf(guard.Keyspace ?? _keyspace)));
+        _round.AddGuard(Qualify(guard));
     }
 
     /// <summary>Describes a file, or returns null if there is none. The round is repeated if another caller changes the file.</summary>
@@ -175,6 +175,22 @@ public sealed class StoreTransaction
     /// <summary>Deletes a file when the round has ended. A missing file is not a failure.</summary>
     /// <exception cref="ArgumentException">The path is invalid, or the round already changes the file or writes too many keys.</exception>
     public void DeleteFile(string path) => FileRound.WriteFile(Qualify(FileSteps.Delete(path)), QualifyPath(path));
+
+    /// <inheritdoc cref="TransactRound.DependOn"/>
+    internal void DependOn(Guard guard) => _round.DependOn(Qualify(guard));
+
+    /// <summary>Returns the state that an object has in this round, and creates it at the first call.</summary>
+    internal T GetPart<T>(object owner, Func<T> create)
+        where T : class, IRoundPart => (T)_round.GetPart(owner, create);
+
+    /// <summary>Returns the buffered writes of the keys with a prefix.</summary>
+    internal List<(StoreKey Key, Operation Operation)> WritesUnder(StoreKey prefix) =>
+        _round.WritesUnder(Qualify(prefix)).ConvertAll(write => (_namespace?.Strip(write.Key) ?? write.Key, write));
+
+    /// <summary>Returns a key with the prefix of the namespace.</summary>
+    internal StoreKey WholeKey(StoreKey key) => Qualify(key).Key;
+
+    private Guard Qualify(Guard guard) => (_namespace?.Qualify(guard) ?? guard).In(_round.NameOf(guard.Keyspace ?? _keyspace));
 
     private RoundKey Qualify(StoreKey key) => new(_keyspace, _namespace?.Qualify(key) ?? key);
 

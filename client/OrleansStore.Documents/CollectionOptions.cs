@@ -1,13 +1,17 @@
+using System.ComponentModel;
+
 namespace OrleansStore.Documents;
 
 /// <summary>Options for opening a collection. Immutable.</summary>
 public sealed record CollectionOptions
 {
-    /// <summary>
-    /// Whether this process builds new indexes in the background. If false, only <c>WaitForIndexesAsync</c> builds those of a large collection.
-    /// </summary>
+    /// <summary>Receives each document that does not fit the type, which pages, scans and queries then omit. If it is null, they throw.</summary>
+    public Action<UnreadableDocumentException>? OnUnreadable { get; init; }
+
+    /// <summary>It has no effect, because the store builds the indexes.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool BuildsInBackground { get; init; } = true;
 
-    /// <summary>The clock for the waits of a build.</summary>
+    /// <summary>The clock for the waits for the store's work on indexes.</summary>
     public TimeProvider Clock { get; init => field = value ?? throw new ArgumentNullException(nameof(Clock)); } = TimeProvider.System;
 }

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Client;
-using OrleansStore.Documents.Maintenance;
+using OrleansStore.Documents.Calls;
 using OrleansStore.Documents.Names;
 using OrleansStore.Documents.Records;
 
@@ -11,22 +11,21 @@ namespace OrleansStore.Documents;
 /// <summary>Opens collections of documents.</summary>
 public static class DocumentExtensions
 {
-    private const int FirstPageSize = 100;
-
     /// <summary>Opens a collection, and creates it and the declared indexes if they do not exist.</summary>
     /// <remarks>
-    /// Opening an existing collection is one read of the nearest replica, so it can be done for each request. New indexes of a collection with fewer than 100
-    /// documents are built before the call returns, and others in the background.
+    /// Opening an existing collection is one request to the nearest replica, so it can be done for each request. New indexes of a collection with fewer than
+    /// 100 documents are built before the call returns, and others in the background.
     /// </remarks>
     /// <typeparam name="T">The type of the documents. It must be stored as a JSON object.</typeparam>
     /// <param name="store">The store, or a keyspace or namespace of it.</param>
     /// <param name="name">At most 128 bytes without <c>/@</c>. A name with a <c>{partition key}</c> keeps the collection in one bucket.</param>
     /// <param name="typeInfo">The JSON contract of the documents.</param>
-    /// <param name="indexes">Declares the indexes that this program queries. Writes also maintain those that other programs have declared.</param>
-    /// <param name="options">How indexes are built; null for the defaults.</param>
+    /// <param name="indexes">Declares the indexes that this program queries, and the versions of its documents.</param>
+    /// <param name="options">The options; null for the defaults.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ArgumentException">The name or a declaration is invalid.</exception>
     /// <exception cref="InvalidOperationException">An index of the same name has another definition, or there would be more than 16 indexes.</exception>
+    /// <exception cref="NotSupportedException">The store is the application's own implementation of <see cref="IStore"/>.</exception>
     /// <exception cref="StoreException">The store did not answer in time, or refused the call.</exception>
     public static async Task<DocumentCollection<T>> OpenCollectionAsync<T>(
         this IStore store, string name, JsonTypeInfo<T> typeInfo, Action<IndexBuilder<T>>? indexes = null, CollectionOptions? options = null,
@@ -35,25 +34,11 @@ public static class DocumentExtensions
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(typeInfo);
-        var (stored, builder) = (new StoredCollection(store, new CollectionKeys(name)), new IndexBuilder<T>(typeInfo));
+        var (keys, builder) = (new CollectionKeys(name), new IndexBuilder<T>(typeInfo));
         indexes?.Invoke(builder);
-        var collection = new DocumentCollection<T>(stored, typeInfo.ToValueSerializer(), builder.Declared, options ??= new());
-        await stored.DeclareAsync(builder.Declared.ConvertAll(static index => index.Definition), cancellationToken).ConfigureAwait(false);
-        try
-        {
-            var pass = new IndexPass(stored, options.Clock, FirstPageSize);
-            while (stored.LastSchema.IsBuilding() && !await pass.StepAsync(continues: false, cancellationToken).ConfigureAwait(false))
-            {
-                // Another instance has declared a further index meanwhile.
-            }
-        }
-        catch (StoreException error) when (error.Code is ErrorCode.Forbidden or ErrorCode.QuotaExceeded)
-        {
-            // The collection is usable without the new index. The next build reports this error to queries and to WaitForIndexesAsync.
-        }
-
-        _ = stored.LastSchema.IsBuilding() ? collection.StartBuild() : null;
-        return collection;
+        var stored = new StoredCollection(store, keys, builder.Declared, hasUpgrades: builder.Upgrades.Count > 0, (options ??= new()).Clock);
+        await stored.DeclareAsync(prefersNearby: true, cancellationToken).ConfigureAwait(false);
+        return new DocumentCollection<T>(stored, new(stored, typeInfo, new([.. builder.Upgrades], typeInfo.Options)), options);
     }
 
     /// <summary>Opens a collection whose documents are written by reflection, with the JSON options of the client.</summary>

@@ -1,13 +1,15 @@
+using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using OrleansStore.Client;
-using OrleansStore.Documents.Indexes;
-using OrleansStore.Documents.Maintenance;
+using OrleansStore.Documents.Declarations;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents;
 
 /// <summary>A query of one index: equal values for its leading members, and then a range or a prefix for the next. Immutable.</summary>
 /// <remarks>
-/// A result is no snapshot. Each document matches when it is read, and one that stays unchanged appears exactly once. A value of the wrong kind or length
+/// A result is no snapshot. Each document matches when it is read, and one that stays unchanged appears exactly once. A value of the wrong kind
 /// throws an <see cref="ArgumentException"/>, and running a query of an index that is not ready throws an <see cref="IndexNotReadyException"/>.
 /// </remarks>
 /// <typeparam name="T">The type of the documents.</typeparam>
@@ -17,51 +19,95 @@ public sealed class DocumentQuery<T>
     private const int StreamBatchSize = 100;
 
     private readonly DocumentCollection<T> _collection;
-    private readonly QueryRange _range;
+    private readonly QueryTerms _terms;
 
-    internal DocumentQuery(DocumentCollection<T> collection, QueryRange range) => (_collection, _range) = (collection, range);
-
-    private IndexReader Reader => new(_collection.Stored, _range, _collection.StartBuild);
+    internal DocumentQuery(DocumentCollection<T> collection, QueryTerms terms) => (_collection, _terms) = (collection, terms);
 
     /// <summary>Requires the next members to have these values. Null also matches a missing member and an empty array.</summary>
     public DocumentQuery<T> Equal(object? value, params object?[]? more) =>
-        new(_collection, (more ?? [null]).Aggregate(_range.Equal(value), static (range, next) => range.Equal(next)));
+        new(_collection, (more ?? [null]).Aggregate(_terms.Equal(value), static (terms, next) => terms.Equal(next)));
+
+    /// <summary>Requires the next member to have one of up to 32 values. The results are sorted by the following members.</summary>
+    /// <param name="values">The values, or one list of them. If there are none, no document matches.</param>
+    public DocumentQuery<T> AnyOf(params object?[]? values) => new(_collection, _terms.AnyOf(values ?? [null]));
 
     /// <summary>Requires the next member to be above a value.</summary>
-    public DocumentQuery<T> GreaterThan(object value) => new(_collection, _range.Above(value, isInclusive: false));
+    public DocumentQuery<T> GreaterThan(object value) => new(_collection, _terms.Above(value, isInclusive: false));
 
     /// <summary>Requires the next member to be at or above a value.</summary>
-    public DocumentQuery<T> AtLeast(object value) => new(_collection, _range.Above(value, isInclusive: true));
+    public DocumentQuery<T> AtLeast(object value) => new(_collection, _terms.Above(value, isInclusive: true));
 
     /// <summary>Requires the next member to be below a value, and not null.</summary>
-    public DocumentQuery<T> LessThan(object value) => new(_collection, _range.Below(value, isInclusive: false));
+    public DocumentQuery<T> LessThan(object value) => new(_collection, _terms.Below(value, isInclusive: false));
 
     /// <summary>Requires the next member to be at or below a value, and not null.</summary>
-    public DocumentQuery<T> AtMost(object value) => new(_collection, _range.Below(value, isInclusive: true));
+    public DocumentQuery<T> AtMost(object value) => new(_collection, _terms.Below(value, isInclusive: true));
 
     /// <summary>Requires the next member to be a text that begins with a prefix.</summary>
-    public DocumentQuery<T> StartsWith(string prefix) => new(_collection, _range.StartsWith(prefix ?? throw new ArgumentNullException(nameof(prefix))));
+    public DocumentQuery<T> StartsWith(string prefix) => new(_collection, _terms.StartsWith(prefix ?? throw new ArgumentNullException(nameof(prefix))));
+
+    /// <summary>Requires any member to have a value. The store tests each document that the index finds. For an array, one element must match.</summary>
+    /// <param name="member">The path of the member, as in <see cref="IndexBuilder{T}.Index"/>.</param>
+    /// <param name="equal">The value. Null also matches an empty array.</param>
+    public DocumentQuery<T> Where(Expression<Func<T, object?>> member, object? equal) => Where(member, anyOf: [equal]);
+
+    /// <summary>Requires any member to meet all given conditions, of which there must be one. A query has at most eight filters.</summary>
+    /// <param name="member">The path of the member, as in <see cref="IndexBuilder{T}.Index"/>. For an array, one element must meet them.</param>
+    /// <param name="greaterThan">A value that the member is above.</param>
+    /// <param name="atLeast">A value that the member is at or above.</param>
+    /// <param name="lessThan">A value that the member is below.</param>
+    /// <param name="atMost">A value that the member is at or below.</param>
+    /// <param name="startsWith">A text with which the member begins.</param>
+    /// <param name="anyOf">Up to 32 values, of which the member has one.</param>
+    /// <param name="ignoreCase">Whether texts that differ only in case are equal.</param>
+    public DocumentQuery<T> Where(
+        Expression<Func<T, object?>> member, object? greaterThan = null, object? atLeast = null, object? lessThan = null, object? atMost = null,
+        string? startsWith = null, IEnumerable<object?>? anyOf = null, bool ignoreCase = false)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        if ((greaterThan ?? atLeast ?? lessThan ?? atMost ?? startsWith ?? (object?)anyOf) is null)
+        {
+            throw new ArgumentException($"The filter on '{member}' has no condition.", nameof(member));
+        }
+
+        var declared = DeclaredMember.Of(member, _collection.Codec.TypeInfo);
+        var condition = new ValueCondition
+        {
+            AnyOf = anyOf is null ? default : QueryTerms.Alternatives(declared, anyOf),
+            GreaterThan = Bound(greaterThan),
+            AtLeast = Bound(atLeast),
+            LessThan = Bound(lessThan),
+            AtMost = Bound(atMost),
+            StartsWith = QueryTerms.PrefixOf(declared, startsWith),
+        };
+        var path = _collection.Codec.Shape.WithDefaultOfUpgrades(declared.Member);
+        return new(_collection, _terms.Where(new(path with { IsRequired = false, IgnoresCase = path.IgnoresCase || ignoreCase }, condition)));
+
+        JsonElement? Bound(object? value) => value is null ? null : declared.Encode(value);
+    }
 
     /// <summary>Returns the highest values first.</summary>
-    public DocumentQuery<T> Descending() => new(_collection, _range with { IsDescending = true });
+    public DocumentQuery<T> Descending() => new(_collection, _terms with { Query = _terms.Query with { IsDescending = true } });
 
     /// <summary>Reads one page.</summary>
     /// <param name="limit">The number of documents in the page, from 1 to 1,000.</param>
     /// <param name="cursor">The cursor from the previous page; null or empty for the first. Even a forged one cannot leave the query.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="ArgumentException">The limit is out of range, or the cursor is from another query.</exception>
+    /// <exception cref="ArgumentException">The limit is out of range, or the cursor is from another index, value or direction.</exception>
     public async ValueTask<StorePage<StoreItem<T>>> PageAsync(int limit, string? cursor = null, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, ScanRequest.MaxLimit);
-        var index = await Reader.OpenAsync(cancellationToken).ConfigureAwait(false);
-        var prefix = index.PrefixIn(_collection.Stored.Keys);
-        var after = string.IsNullOrEmpty(cursor) ? (StoreKey?)null : _range.ReadCursor(prefix, cursor);
 
-        // One more document shows whether there is a next page.
-        var found = await Reader.ReadAsync(index, after, limit + 1, cancellationToken).Take(limit + 1).ToListAsync(cancellationToken).ConfigureAwait(false);
-        return new(
-            [.. found.Take(limit).Select(each => _collection.Read(each.Document))], found.Count > limit ? _range.ToCursor(prefix, found[^2].Entry) : null);
+        // The store ends a page early if it is large, or if filters reject many documents.
+        List<StoreRecord> records = [];
+        do
+        {
+            (var found, cursor) = await RunAsync(limit - records.Count, string.IsNullOrEmpty(cursor) ? null : cursor, cancellationToken).ConfigureAwait(false);
+            records.AddRange(found);
+        }
+        while (cursor is not null && records.Count < limit);
+        return _collection.ToPage(records, _collection.Codec.Read, cursor);
     }
 
     /// <summary>Reads all matches. They are fetched as the caller enumerates.</summary>
@@ -73,17 +119,31 @@ public sealed class DocumentQuery<T>
 
     /// <summary>Reads the first match; null if there is none.</summary>
     public ValueTask<StoreItem<T>?> FirstOrDefaultAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(batchSize: 2, cancellationToken).FirstOrDefaultAsync(cancellationToken);
+        ReadAsync(batchSize: 1, cancellationToken).FirstOrDefaultAsync(cancellationToken);
 
-    /// <summary>Counts the matches. The store counts the entries, unless the index has an array; then the documents are read.</summary>
-    public ValueTask<long> CountAsync(CancellationToken cancellationToken = default) => Reader.CountAsync(cancellationToken);
+    /// <summary>Counts the matches. With a filter or an array, the store reads the documents, which must end within the client's timeout.</summary>
+    public async ValueTask<long> CountAsync(CancellationToken cancellationToken = default) => _terms.IsEmpty
+        ? 0
+        : (await _collection.Stored.QueryAsync(_terms.Query with { Counts = true }, cancellationToken).ConfigureAwait(false)).Count!.Value;
+
+    private ValueTask<IndexPage> RunAsync(int limit, string? cursor, CancellationToken cancellationToken) => _terms.IsEmpty
+        ? new(new IndexPage([], Cursor: null))
+        : _collection.Stored.QueryAsync(_terms.Query with { Limit = limit, Cursor = cursor }, cancellationToken);
 
     private async IAsyncEnumerable<StoreItem<T>> ReadAsync(int batchSize, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var index = await Reader.OpenAsync(cancellationToken).ConfigureAwait(false);
-        await foreach (var (_, document) in Reader.ReadAsync(index, after: null, batchSize, cancellationToken).ConfigureAwait(false))
+        string? cursor = null;
+        do
         {
-            yield return _collection.Read(document);
+            (var records, cursor) = await RunAsync(batchSize, cursor, cancellationToken).ConfigureAwait(false);
+            foreach (var record in records)
+            {
+                if (_collection.ReadListed(record, _collection.Codec.Read, nextCursor: null) is { } item)
+                {
+                    yield return item;
+                }
+            }
         }
+        while (cursor is not null);
     }
 }

@@ -1,6 +1,5 @@
-using System.Buffers;
 using OrleansStore.Client;
-using OrleansStore.Documents.Maintenance;
+using OrleansStore.Documents.Calls;
 
 namespace OrleansStore.Documents;
 
@@ -10,15 +9,22 @@ public sealed class DocumentTransaction<T>
     where T : class
 {
     private readonly DocumentCollection<T> _collection;
-    private readonly DocumentWriter _writer;
+    private readonly CollectionRound _round;
 
-    internal DocumentTransaction(DocumentCollection<T> collection, StoreTransaction transaction) =>
-        (_collection, _writer) = (collection, new DocumentWriter(collection.Stored, transaction));
+    /// <param name="collection">The collection.</param>
+    /// <param name="transaction">The round.</param>
+    /// <param name="looksUp">False if the round ends with its write, so that its commit can report a duplicate.</param>
+    internal DocumentTransaction(DocumentCollection<T> collection, StoreTransaction transaction, bool looksUp = true)
+    {
+        var own = transaction.In(collection.Stored.Store);
+        _collection = collection;
+        _round = own.GetPart(collection, () => new CollectionRound(collection.Stored, own) { LooksUp = looksUp });
+    }
 
     /// <summary>Reads a document; null if there is none. The round is repeated if another caller changes it.</summary>
     public async ValueTask<StoreItem<T>?> GetAsync(string id, CancellationToken cancellationToken = default) =>
-        await _writer.Transaction.GetAsync(_collection.Stored.Keys.Document(id), cancellationToken).ConfigureAwait(false) is { } item
-            ? _collection.Read(item)
+        await _round.Transaction.GetAsync(_collection.Stored.Keys.Document(id), cancellationToken).ConfigureAwait(false) is { } item
+            ? _collection.Codec.Read(item)
             : null;
 
     /// <summary>Reads the document that has a value in a unique index; null if there is none. The round is repeated if that changes.</summary>
@@ -27,17 +33,16 @@ public sealed class DocumentTransaction<T>
     /// <exception cref="IndexNotReadyException">The index is not ready.</exception>
     public async ValueTask<StoreItem<T>?> GetByAsync(string index, params object[] values)
     {
-        var (stored, range) = (_collection.Stored, (values ?? []).Aggregate(_collection.RangeOf(index), static (range, value) => range.Equal(value)));
-        if (!range.IsOneKey)
+        var (declared, query) = (values ?? []).Aggregate(_collection.TermsOf(index), static (terms, value) => terms.Equal(value));
+        var definition = _round.Schema.Find(index)?.Definition ?? declared.Definition;
+        if (!definition.IsUnique || query.Equal.Length < definition.Members.Length
+            || UniqueValue.TryCreate(definition, [.. query.Equal.Select(static one => one[0])]) is not { } value)
         {
             throw new ArgumentException("A transaction can look up only a unique index, with a value other than null for each member.", nameof(values));
         }
 
-        var schema = await stored.ReadSchemaAsync(_writer.Transaction, default).ConfigureAwait(false);
-        var definition = new IndexReader(stored, range, _collection.StartBuild).RequireReady(schema);
-        var entry = StoreKey.FromText(definition.PrefixIn(stored.Keys) + range.Prefix);
-        return await stored.FindOwnerAsync(_writer.Transaction, definition, entry, default).ConfigureAwait(false) is { } id
-            ? await GetAsync(id).ConfigureAwait(false)
+        return await _round.FindAsync(value, default).ConfigureAwait(false) is var (key, stored)
+            ? stored is null ? _collection.Codec.Read((await _round.Transaction.GetAsync(key).ConfigureAwait(false))!) : _collection.Codec.Read(stored)
             : null;
     }
 
@@ -45,14 +50,14 @@ public sealed class DocumentTransaction<T>
     /// <param name="id">Any text of 1 to 256 bytes.</param>
     /// <param name="document">The document.</param>
     /// <param name="condition">A condition on the stored document, such as <see cref="WriteCondition.NotExists"/>. By default there is none.</param>
-    /// <param name="timeToLive">As <see cref="WriteOptions.TimeToLive"/>. The index entries expire with the document.</param>
+    /// <param name="timeToLive">As <see cref="WriteOptions.TimeToLive"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="UniqueIndexException">Another document has the same value in a unique index.</exception>
     /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/>, the condition failed.</exception>
     /// <exception cref="ArgumentException">The id is invalid, or the document does not fit an index.</exception>
     public async ValueTask PutAsync(
         string id, T document, WriteCondition condition = default, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
-        await _writer.WriteAsync(id, Serialize(document), timeToLive is { } time ? Expiry.After(time) : Expiry.Never, condition, cancellationToken)
+        await _round.PutAsync(_collection.Writer.PutOf(id, document, timeToLive, _round.Schema), isUpdate: false, condition, cancellationToken)
             .ConfigureAwait(false);
 
     /// <summary>Creates or replaces a whole document, without a condition.</summary>
@@ -64,44 +69,29 @@ public sealed class DocumentTransaction<T>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The new document; null if there is none with this id.</returns>
     /// <exception cref="UniqueIndexException">Another document has the same value in a unique index.</exception>
-    /// <exception cref="NotSupportedException">The update has changed an element of a list that has members which the type lacks.</exception>
+    /// <exception cref="NotSupportedException">A newer program has written the document, and the update cannot be sure to keep it right.</exception>
     public async ValueTask<T?> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
-        if (await _writer.ReadAsync(id, cancellationToken).ConfigureAwait(true) is not { } item)
+        var key = _collection.Stored.Keys.Document(id);
+        if (await _round.Transaction.GetAsync(key, cancellationToken).ConfigureAwait(true) is not { } item)
         {
             return null;
         }
 
-        var document = change(_collection.Read(item).Value);
-        var json = Serialize(document, item.Value.Span);
+        var document = change(_collection.Codec.Read(item).Value);
+        var put = Operation.Put(key, _collection.Codec.WriteUpdate(document, item, _round.Schema), _collection.Codec.ContentType);
 
         // The condition fails only if another update of the same round overlaps with this one.
-        await _writer.WriteAsync(id, json, expiry: null, WriteCondition.ValueIs(item.Value), cancellationToken).ConfigureAwait(false);
+        await _round.PutAsync(put, isUpdate: true, WriteCondition.ValueIs(item.Value), cancellationToken).ConfigureAwait(false);
         return document;
     }
 
     /// <summary>Deletes a document, and returns whether it existed.</summary>
     /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/>, the condition failed.</exception>
     public ValueTask<bool> DeleteAsync(string id, WriteCondition condition = default, CancellationToken cancellationToken = default) =>
-        _writer.WriteAsync(id, json: null, expiry: null, condition, cancellationToken);
+        _round.DeleteAsync(_collection.Stored.Keys.Document(id), condition, cancellationToken);
 
     /// <summary>Deletes a document without a condition, and returns whether it existed.</summary>
     public ValueTask<bool> DeleteAsync(string id, CancellationToken cancellationToken) => DeleteAsync(id, default, cancellationToken);
-
-    private ReadOnlyMemory<byte> Serialize(T document, ReadOnlySpan<byte> stored = default)
-    {
-        ArgumentNullException.ThrowIfNull(document);
-        var buffer = new ArrayBufferWriter<byte>();
-        if (stored.IsEmpty)
-        {
-            _collection.Serializer.Serialize(document, buffer);
-        }
-        else
-        {
-            _collection.Serializer.SerializeUpdate(document, stored, buffer);
-        }
-
-        return buffer.WrittenMemory;
-    }
 }

@@ -1,21 +1,23 @@
 using System.Collections.Immutable;
 using System.Linq.Expressions;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using OrleansStore.Documents.Indexes;
+using OrleansStore.Documents.Declarations;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents;
 
-/// <summary>Declares the indexes of a collection. Not safe for concurrent use.</summary>
+/// <summary>Declares the indexes of a collection, and the versions of its documents. Not safe for concurrent use.</summary>
 /// <typeparam name="T">The type of the documents.</typeparam>
 public sealed class IndexBuilder<T>
 {
-    private const int MaxNameLength = 64;
-
     private readonly JsonTypeInfo<T> _typeInfo;
 
     internal IndexBuilder(JsonTypeInfo<T> typeInfo) => _typeInfo = typeInfo;
 
     internal List<DeclaredIndex> Declared { get; } = [];
+
+    internal List<(int Version, Action<JsonObject> Upgrade)> Upgrades { get; } = [];
 
     /// <summary>Declares an index that sorts by one to four members, and then by id.</summary>
     /// <param name="name">1 to 64 letters, digits, <c>-</c>, <c>.</c> and <c>_</c>.</param>
@@ -37,18 +39,40 @@ public sealed class IndexBuilder<T>
         string name, Expression<Func<T, object?>> first, Expression<Func<T, object?>>? second = null, Expression<Func<T, object?>>? third = null,
         Expression<Func<T, object?>>? fourth = null, bool ignoreCase = false) => Add(name, [first, second, third, fourth], isUnique: true, ignoreCase);
 
+    /// <summary>Declares a new shape of the documents. The program writes the highest version, and upgrades older documents when it reads them.</summary>
+    /// <param name="version">Higher than the versions that were declared before. Documents start with version 1.</param>
+    /// <param name="upgrade">Changes the JSON of an earlier version into this one. It runs at each read, on any thread.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The version is too low.</exception>
+    public IndexBuilder<T> Version(int version, Action<JsonObject> upgrade)
+    {
+        ArgumentNullException.ThrowIfNull(upgrade);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(version, Upgrades is [.., var last] ? last.Version : 1);
+        ArgumentOutOfRangeException.ThrowIfEqual(version, int.MaxValue);
+        Upgrades.Add((version, upgrade));
+        return this;
+    }
+
     private IndexBuilder<T> Add(string name, LambdaExpression?[] selectors, bool isUnique, bool ignoreCase)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(selectors[0], "first");
-        if (name.Length > MaxNameLength || !name.All(static character => char.IsAsciiLetterOrDigit(character) || character is '-' or '.' or '_')
-            || Declared.Exists(index => index.Definition.Name == name))
+        if (Declared.Exists(index => index.Definition.Name == name))
         {
-            throw new ArgumentException($"Each index needs a name of its own, of 1 to {MaxNameLength} letters, digits, '-', '.' and '_'.", nameof(name));
+            throw new ArgumentException("Each index needs a name of its own.", nameof(name));
         }
 
         ImmutableArray<DeclaredMember> members = [.. selectors.OfType<LambdaExpression>().Select(selector => DeclaredMember.Of(selector, _typeInfo))];
-        Declared.Add(new(new(name, [.. members.Select(static each => each.Member)], isUnique, ignoreCase, IndexState.Building, Generation: 1, []), members));
+        var definition = new IndexDefinition(name, [.. members.Select(static each => each.Member)], isUnique, ignoreCase);
+        try
+        {
+            IndexJson.Validate(definition);
+        }
+        catch (StoreException invalid)
+        {
+            throw new ArgumentException(invalid.Message, invalid);
+        }
+
+        Declared.Add(new(definition, members));
         return this;
     }
 }

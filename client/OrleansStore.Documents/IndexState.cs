@@ -9,7 +9,7 @@ public enum IndexState
     /// <summary>The index has all documents.</summary>
     Ready = 2,
 
-    /// <summary>The build found duplicates or unusable values. Writes ignore the index, and queries throw.</summary>
+    /// <summary>The build found duplicates or unusable values. Queries throw, and a unique index still refuses new duplicates.</summary>
     Failed = 3,
 
     /// <summary>The index was dropped. Its name stays reserved, so that an older instance does not create it again.</summary>

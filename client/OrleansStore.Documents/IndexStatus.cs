@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using OrleansStore.Documents.Indexes;
+using OrleansStore.Documents.Names;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents;
 
@@ -9,5 +10,8 @@ namespace OrleansStore.Documents;
 /// <param name="Problems">Up to 20 of the documents that made its build fail.</param>
 public sealed record IndexStatus(string Name, IndexState State, ImmutableArray<IndexProblem> Problems)
 {
-    internal static IndexStatus Of(IndexDefinition index) => new(index.Name, index.State, index.Problems);
+    internal static IndexStatus Of(IndexInfo index) => new(
+        index.Definition.Name,
+        (IndexState)index.Phase,
+        [.. index.Problems.Select(problem => new IndexProblem(index.Definition.Name, KeyText.Decode(problem.Id), problem.Message))]);
 }

@@ -44,4 +44,7 @@ public class StoreException : Exception
 
     /// <summary>Whether a later retry may succeed without intervention. If false, a restart or an operator is needed.</summary>
     public bool IsTransient { get; }
+
+    /// <summary>The details of a write that a collection has refused; null for other errors, and if the store has sent none.</summary>
+    internal Indexes.IndexRefusal? Refusal { get; init; }
 }

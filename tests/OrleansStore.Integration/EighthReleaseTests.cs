@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansStore.Client;
+using OrleansStore.Documents;
 using OrleansStore.Integration.EighthRelease;
 
 namespace OrleansStore.Integration;
@@ -40,7 +41,12 @@ public sealed class EighthReleaseTests : IDisposable
         await _store.ServeAsync(engine, async client =>
         {
             Assert.Equal("8", (await client.SendAsync("GET", "/v1/version"))["formatLevel"]);
-            await AssertWholeAsync(client);
+            using var store = new HttpStore(new StoreClientOptions { Endpoints = [_store.Endpoint], Timeout = TimeSpan.FromSeconds(60) });
+            var early = await Assert.ThrowsAsync<StoreException>(() => store.InKeyspace("shop").OpenCollectionAsync<object>("users"));
+            Assert.Equal(ErrorCode.NotUpgraded, early.Code);
+            await AssertRecordsAsync(client);
+            await store.FinalizeUpgradeAsync();
+            await AssertLayersAsync();
         });
     }
 
@@ -56,6 +62,11 @@ public sealed class EighthReleaseTests : IDisposable
     private async Task AssertWholeAsync(StoreClient client, params string[] options)
     {
         await AssertRecordsAsync(client, options);
+        await AssertLayersAsync();
+    }
+
+    private async Task AssertLayersAsync()
+    {
         var timeout = TimeSpan.FromSeconds(60);
         using var store = new HttpStore(new StoreClientOptions { Endpoints = [_store.Endpoint], Timeout = timeout });
         using var web = new HttpStore(new StoreClientOptions { Endpoints = [_store.Endpoint], Timeout = timeout, JsonOptions = JsonSerializerOptions.Web });

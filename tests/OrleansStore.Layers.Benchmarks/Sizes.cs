@@ -11,24 +11,19 @@ internal sealed class Sizes(IStore store, int count)
     private static readonly string[] States = ["waiting", "running"];
     private static readonly ParallelOptions Writers = new() { MaxDegreeOfParallelism = 8 };
 
-    /// <summary>Writes the documents as plain records, which is right while the collection has no index.</summary>
+    /// <summary>Writes the documents as plain records, before the collection has an index.</summary>
     public Task FillAsync() => Parallel.ForAsync(0, count / Batch, Writers, (batch, _) => CommitAsync(
         batch, i => Operation.Put($"members/@doc/{i:D8}", Encoding.UTF8.GetBytes($$"""{"Email":"{{i}}@x","Team":"t{{i % 100}}","Visits":{{i}}}"""))));
 
-    /// <summary>Builds an index beside a writer, whose first error ends the program. It prints the live heap every five seconds.</summary>
+    /// <summary>Waits for the build of an index beside a writer, whose first error ends the program.</summary>
     public async Task BuildAsync()
     {
-        var (members, watch) = (await OpenAsync(), Stopwatch.StartNew());
-        var (build, writes, printedAt) = (members.WaitForIndexesAsync(), 0, TimeSpan.Zero);
+        var (watch, members) = (Stopwatch.StartNew(), await OpenAsync());
+        var (build, writes) = (members.WaitForIndexesAsync(), 0);
         for (; !build.IsCompleted; writes++)
         {
             await members.UpdateAsync($"{Random.Shared.Next(count):D8}", member => member with { Team = $"t{Random.Shared.Next(100)}" });
             await Task.Delay(20);
-            if (watch.Elapsed - printedAt > TimeSpan.FromSeconds(5))
-            {
-                printedAt = watch.Elapsed;
-                Console.WriteLine($"heap {GC.GetTotalMemory(forceFullCollection: true) / 1e6:F1}");
-            }
         }
 
         await build;
@@ -72,7 +67,7 @@ internal sealed class Sizes(IStore store, int count)
     }
 
     private Task<DocumentCollection<Member>> OpenAsync() => store.OpenCollectionAsync<Member>(
-        "members", indexes => indexes.Index("team", member => member.Team, member => member.Visits), new() { BuildsInBackground = false });
+        "members", indexes => indexes.Index("team", member => member.Team, member => member.Visits));
 
     private async ValueTask CommitAsync(int batch, Func<int, Operation> write) =>
         await store.CommitAsync(new Transaction([], [.. Enumerable.Range(batch * Batch, Batch).Select(write)])).ThrowIfNotApplied();

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Microsoft.Extensions.Time.Testing;
 
 namespace OrleansStore.Layers.Tests;
@@ -10,14 +11,13 @@ public sealed class KnownPitfallTests(LayerStore fixture) : IClassFixture<LayerS
 
     // The Record Layer let writers add duplicates while a unique index was being built.
     [Fact]
-    public async Task UniqueIndex_RefusesNewDuplicates_WhileItIsBuilt()
+    public async Task UniqueIndex_RefusesNewDuplicates_AsSoonAsItIsDeclared()
     {
         await _store.TransactAsync(async tx => Enumerable.Range(0, 110).ToList().ForEach(i => tx.Put($"users/@doc/{i}", $$"""{"Email":"{{i}}"}""")));
         var users = await _store.OpenUsersAsync();
 
         await users.PutAsync("a", new User("new"));
 
-        Assert.Equal(IndexState.Building, (await users.GetIndexesAsync())[0].State);
         await Assert.ThrowsAsync<UniqueIndexException>(async () => await users.PutAsync("b", new User("new")));
     }
 
@@ -50,6 +50,67 @@ public sealed class KnownPitfallTests(LayerStore fixture) : IClassFixture<LayerS
         Assert.Equal(("0123", null), (string.Concat(first.Items.Concat(second.Items).Select(item => item.Key.GetText())), second.NextCursor));
     }
 
+    // LiteDB did not enforce a unique index on a renamed member, took a member named Id for null, and failed on an empty text. LokiJS refused a second null.
+    [Fact]
+    public async Task UniqueIndexes_WorkOnRenamedMembers_InABatch_AndAllowNulls()
+    {
+        var shops = await _store.OpenCollectionAsync<Shop>("shops", indexes => indexes.Unique("id", shop => shop.Id).Unique("alias", shop => shop.Alias));
+        Shop[] all = [new("a", "same"), new("b", "same"), new("c", ""), new("d", null), new("e", null)];
+
+        var failed = await Assert.ThrowsAsync<PutManyException>(async () => await shops.PutManyAsync(all.ToDictionary(shop => shop.Id)));
+
+        Assert.Single(failed.Results, result => result.Error is UniqueIndexException { Index: "alias" });
+        Assert.Equal((4, "c"), (await shops.By("id").CountAsync(), await shops.By("alias").Equal("").IdsAsync()));
+    }
+
+    // LiteDB and Marten silently kept an index whose declaration had become unique, or had changed its type.
+    [Fact]
+    public async Task ChangedDeclaration_IsRefused()
+    {
+        await _store.OpenCollectionAsync<Shop>("shops", indexes => indexes.Index("id", shop => shop.Id));
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => _store.OpenCollectionAsync<Shop>("shops", indexes => indexes.Unique("id", shop => shop.Id)));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => _store.OpenCollectionAsync<Stall>("shops", indexes => indexes.Index("id", each => each.Id)));
+    }
+
+    // Marten spelled a renamed member of an enum in two ways, and left a column stale when a patch replaced the enclosing object.
+    [Fact]
+    public async Task RenamedEnumMember_IsFound_AfterAnUpdateOfItsParent()
+    {
+        var shops = await _store.OpenCollectionAsync<Shop>("shops", indexes => indexes.Index("trade", shop => shop.Stall!.Trade));
+        await shops.PutAsync("1", new Shop("1", null, new(1, Trade.Baker)));
+
+        await shops.UpdateAsync("1", shop => shop with { Stall = new(1, Trade.Chemist) });
+
+        Assert.Equal(("", "1"), (await shops.By("trade").Equal(Trade.Baker).IdsAsync(), await shops.By("trade").Equal(Trade.Chemist).IdsAsync()));
+        Assert.Equal("1", await shops.By("trade").Where(shop => shop.Stall!.Trade, Trade.Chemist).IdsAsync());
+    }
+
+    // CouchDB skipped a document if the last one of the previous page had stopped matching, and did not use an index for a range with a further condition.
+    [Fact]
+    public async Task NextPage_SkipsNothing_IfTheLastDocumentStopsMatching()
+    {
+        var users = await _store.OpenUsersAsync();
+        await users.PutManyAsync(Enumerable.Range(0, 5).ToDictionary(i => $"{i}", i => new User(null, $"t{i}", 1)));
+        var query = users.By("team").AtLeast("t0").LessThan("t4").Where(user => user.Score, 1);
+        var first = await query.PageAsync(2);
+
+        await users.UpdateAsync("1", user => user with { Score = 0 });
+
+        Assert.Equal(("0 1", "2 3"), (first.Ids(), (await query.PageAsync(2, first.NextCursor)).Ids()));
+    }
+
+    // Dexie showed a document twice after a bulk put that had its id twice.
+    [Fact]
+    public async Task BatchWithAnIdTwice_IsRefused()
+    {
+        var users = await _store.OpenUsersAsync();
+
+        await Assert.ThrowsAsync<ArgumentException>(async () => await users.PutManyAsync([new("1", new("a")), new("1", new("b"))]));
+
+        Assert.Equal(0, await users.CountAsync());
+    }
+
     // In pg-boss, a retried job and a new one with the same key stopped the queue, and a stopped worker could not start again.
     // In Deno KV, a listener missed the jobs of another client.
     [Fact]
@@ -71,5 +132,17 @@ public sealed class KnownPitfallTests(LayerStore fixture) : IClassFixture<LayerS
         await producer.EnqueueAsync(1, id: "a");
 
         await Until.TrueAsync("both jobs are done", async () => await other.GetTextAsync(name) == "11");
+    }
+
+    private sealed record Shop(string Id, [property: JsonPropertyName("shop alias")] string? Alias, Stall? Stall = null);
+
+    private sealed record Stall(int Id, Trade Trade);
+
+    [JsonConverter(typeof(JsonStringEnumConverter<Trade>))]
+    private enum Trade
+    {
+        Baker,
+        [JsonStringEnumMemberName("drug-store")]
+        Chemist,
     }
 }

@@ -1,5 +1,6 @@
 using OrleansStore.Client.Deletions;
 using OrleansStore.Client.Pipeline;
+using OrleansStore.Client.Retries;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
 
@@ -31,6 +32,13 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
         Request.GetOutcome get => get.Return<T>(GetOutcomeAsync(get, cancellationToken)),
         Request.DeletePrefix delete => delete.Return<T>(DeletePrefixAsync(delete, cancellationToken)),
         Request.Count count => count.Return<T>(CountAsync(count.Options, cancellationToken)),
+        Request.QueryIndex query => query.Return<T>(RunAsync(QueryIndex.Of(query.Name, query.Query), static page => page.ToPage(), cancellationToken)),
+        Request.Collection change => change.Return<T>(
+            RunAsync(ChangeCollection.Of(change.Name, change.Change, change.PrefersNearby), static status => status.ToStatus(), cancellationToken)),
+        Request.ListCollections list =>
+            list.Return<T>(RunAsync(new ListCollections(list.Prefix, list.Start, list.Limit), static page => page.ToPage(), cancellationToken)),
+        Request.VerifyIndex verify =>
+            verify.Return<T>(RunAsync(new VerifyIndex(verify.Name, verify.Index, verify.Cursor), static page => page.ToDifferences(), cancellationToken)),
         _ => _coordination.ExecuteAsync(request, cancellationToken),
     };
 
@@ -49,6 +57,14 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
         Moment = options.Moment,
         IsDescending = options.Descending,
     };
+
+    /// <summary>Runs an idempotent request whose failures are never part of its result.</summary>
+    private ValueTask<TResult> RunAsync<TAnswer, TResult>(RouterRequest<TAnswer> request, Func<TAnswer, TResult> read, CancellationToken cancellationToken)
+        where TAnswer : class => client.RunAsync(
+        (request, read),
+        static (router, call, time) => router.ExecuteAsync(call.request, time),
+        static (call, answer) => Attempt<TResult>.Answered(call.read(answer)),
+        timeout: null, cancellationToken: cancellationToken);
 
     private ValueTask<RecordCount> CountAsync(ScanOptions options, CancellationToken cancellationToken) => client.RunAsync(
         new CountRecords(

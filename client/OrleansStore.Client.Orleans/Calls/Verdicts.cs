@@ -1,5 +1,6 @@
 using OrleansStore.Client.Retries;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
@@ -49,6 +50,11 @@ internal static class Verdicts
             new WriteOutcome.PreconditionFailed(id, failedGuard: null) { Reason = ErrorCode.OutOfRange, FailedStep = result.FailedStep }),
         WriteStatus.NotANumber when result.FailedStep is { } step => Refused<WriteOutcome>(
             ErrorCode.NotANumber, $"The record that step {step} increments is not a whole number without spaces or a line end. Nothing was changed."),
+        WriteStatus.DuplicateValue or WriteStatus.InvalidDocument => Attempt<WriteOutcome>.Refused(
+            new(result.Status == WriteStatus.DuplicateValue ? ErrorCode.DuplicateValue : ErrorCode.InvalidDocument, IndexRefusal.Describe(result))
+            {
+                Refusal = result.Refusal,
+            }),
         WriteStatus.PreconditionFailed =>
             Attempt<WriteOutcome>.Answered(new WriteOutcome.PreconditionFailed(id, result.FailedGuard ?? (guardCount == 1 ? 0 : null))),
         _ => OfFailedWrite<WriteOutcome>(result.Status, result.RetryAfter),

@@ -134,7 +134,7 @@ internal abstract class StoreCall<TResult>
                 return Attempt<TResult>.Refused(
                     new StoreException(ErrorCode.NotUpgraded, $"The datacenter runs a release without {NewFeature}. Upgrade all datacenters first."));
             default:
-                return Attempt<TResult>.Refused(new StoreException(problem.Code, problem.Detail));
+                return Attempt<TResult>.Refused(new StoreException(problem.Code, problem.Detail) { Refusal = problem.Refusal });
         }
     }
 

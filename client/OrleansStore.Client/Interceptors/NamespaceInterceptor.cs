@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using OrleansStore.Client.Pipeline;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Client.Interceptors;
 
@@ -24,6 +25,10 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
         Request.DeletePrefix delete =>
             delete.Return<T>(Next.ExecuteAsync(delete with { Prefix = space.Bound(delete.Prefix, StoreLimits.MaxKeyBytes) }, cancellationToken)),
         Request.Count count => count.Return<T>(Next.ExecuteAsync(new Request.Count(Qualify(count.Options)), cancellationToken)),
+        Request.Collection change => change.Return<T>(ChangeAsync(change, cancellationToken)),
+        Request.ListCollections list => list.Return<T>(ListAsync(list, cancellationToken)),
+        Request.QueryIndex query => query.Return<T>(QueryAsync(query, cancellationToken)),
+        Request.VerifyIndex verify => verify.Return<T>(Next.ExecuteAsync(verify with { Name = space.PathPrefix + verify.Name }, cancellationToken)),
         Request.TakeLock take => take.Return<T>(Next.ExecuteAsync(take with { Name = space.Qualify(take.Name) }, cancellationToken)),
         Request.FindLock find => find.Return<T>(Next.ExecuteAsync(find with { Name = space.Qualify(find.Name) }, cancellationToken)),
         Request.FindLease find => find.Return<T>(FindLeaseAsync(find, cancellationToken)),
@@ -54,6 +59,27 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
     {
         var reads = await Next.ExecuteAsync(get with { Keys = [.. get.Keys.Select(space.Qualify)] }, cancellationToken).ConfigureAwait(false);
         return [.. reads.Select((read, index) => read.Item is { } item ? read with { Item = item with { Key = get.Keys[index] } } : read)];
+    }
+
+    private async ValueTask<CollectionStatus> ChangeAsync(Request.Collection change, CancellationToken cancellationToken) =>
+        await Next.ExecuteAsync(change with { Name = space.PathPrefix + change.Name }, cancellationToken).ConfigureAwait(false) with { Name = change.Name };
+
+    private async ValueTask<CollectionPage> ListAsync(Request.ListCollections list, CancellationToken cancellationToken)
+    {
+        var prefix = space.PathPrefix;
+        var qualified = list with { Prefix = prefix + list.Prefix, Start = list.Start is null ? null : prefix + list.Start };
+        var page = await Next.ExecuteAsync(qualified, cancellationToken).ConfigureAwait(false);
+        return new([.. page.Collections.Select(status => status with { Name = status.Name[prefix.Length..] })], page.Next?[prefix.Length..]);
+    }
+
+    private async ValueTask<IndexPage> QueryAsync(Request.QueryIndex query, CancellationToken cancellationToken)
+    {
+        var page = await Next.ExecuteAsync(query with { Name = space.PathPrefix + query.Name }, cancellationToken).ConfigureAwait(false);
+        return page with
+        {
+            Documents = [.. page.Documents.Select(record => record with { Key = space.Strip(record.Key) })],
+            Guard = page.Guard is { } guard ? space.Strip(guard) : null,
+        };
     }
 
     private async ValueTask<LeaseState?> FindLeaseAsync(Request.FindLease find, CancellationToken cancellationToken) =>

@@ -7,6 +7,9 @@ internal static class NamespaceSteps
 {
     public static Guard Qualify(this StoreNamespace space, Guard guard) => QualifyKey(space, guard).In(guard.Keyspace);
 
+    /// <summary>Removes the prefix from a guard on one key.</summary>
+    public static Guard Strip(this StoreNamespace space, Guard guard) => WithKey(guard, space.Strip(guard.Key));
+
     public static Operation Qualify(this StoreNamespace space, Operation operation) => QualifyKey(space, operation).In(operation.Keyspace);
 
     private static KeyRange Qualify(this StoreNamespace space, KeyRange range) => KeyRange.Of(
@@ -29,23 +32,24 @@ internal static class NamespaceSteps
             return guard;
         }
 
-        var key = space.Qualify(guard.Key);
-        return guard.Kind switch
-        {
-            GuardKind.Exists => Guard.Exists(key),
-            GuardKind.NotExists => Guard.NotExists(key),
-            GuardKind.RevisionIn => Guard.RevisionIn(key, guard.Revisions.AsSpan()),
-            GuardKind.RevisionNotIn => Guard.RevisionNotIn(key, guard.Revisions.AsSpan()),
-            GuardKind.ValueEquals => Guard.ValueEquals(key, guard.Value),
-            GuardKind.Compare when guard.Field == CompareField.Value => Guard.Compare(key, guard.Operator, guard.Value),
-            GuardKind.Compare when guard.Field == CompareField.Lease => Guard.CompareLease(key, guard.Operator, guard.Lease),
-            GuardKind.Compare => Guard.Compare(key, guard.Field, guard.Operator, guard.Number),
-            GuardKind.CompareRange when guard.Field == CompareField.Value => Guard.CompareRange(key, guard.Operator, guard.Value),
-            GuardKind.CompareRange when guard.Field == CompareField.Lease => Guard.CompareRangeLease(key, guard.Operator, guard.Lease),
-            GuardKind.CompareRange => Guard.CompareRange(key, guard.Field, guard.Operator, guard.Number),
-            _ => throw new ArgumentException($"A guard of kind {guard.Kind} cannot be used in a namespace.", nameof(guard)),
-        };
+        return WithKey(guard, space.Qualify(guard.Key));
     }
+
+    private static Guard WithKey(Guard guard, StoreKey key) => guard.Kind switch
+    {
+        GuardKind.Exists => Guard.Exists(key),
+        GuardKind.NotExists => Guard.NotExists(key),
+        GuardKind.RevisionIn => Guard.RevisionIn(key, guard.Revisions.AsSpan()),
+        GuardKind.RevisionNotIn => Guard.RevisionNotIn(key, guard.Revisions.AsSpan()),
+        GuardKind.ValueEquals => Guard.ValueEquals(key, guard.Value),
+        GuardKind.Compare when guard.Field == CompareField.Value => Guard.Compare(key, guard.Operator, guard.Value),
+        GuardKind.Compare when guard.Field == CompareField.Lease => Guard.CompareLease(key, guard.Operator, guard.Lease),
+        GuardKind.Compare => Guard.Compare(key, guard.Field, guard.Operator, guard.Number),
+        GuardKind.CompareRange when guard.Field == CompareField.Value => Guard.CompareRange(key, guard.Operator, guard.Value),
+        GuardKind.CompareRange when guard.Field == CompareField.Lease => Guard.CompareRangeLease(key, guard.Operator, guard.Lease),
+        GuardKind.CompareRange => Guard.CompareRange(key, guard.Field, guard.Operator, guard.Number),
+        _ => throw new ArgumentException($"A guard of kind {guard.Kind} cannot be used in a namespace.", nameof(guard)),
+    };
 
     private static Operation QualifyKey(StoreNamespace space, Operation operation) => operation.Kind == OperationKind.Lock
         ? throw new ArgumentException($"An operation of kind {operation.Kind} cannot be used in a namespace.", nameof(operation))

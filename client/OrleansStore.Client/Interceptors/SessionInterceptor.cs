@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using OrleansStore.Client.Pipeline;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Client.Interceptors;
 
@@ -28,6 +29,7 @@ internal sealed class SessionInterceptor(IStore store, StorePosition position) :
         Request.DeletePrefix delete =>
             delete.Return<T>(Next.ExecuteAsync(delete with { Options = delete.Options with { Seen = position } }, cancellationToken)),
         Request.Count count => count.Return<T>(Next.ExecuteAsync(new Request.Count(Track(count.Options)), cancellationToken)),
+        Request.QueryIndex query => query.Return<T>(QueryAsync(query, cancellationToken)),
         Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
         Request.KeepLock keep => keep.Return<T>(KeepLockAsync(keep, cancellationToken)),
         Request.ReleaseLock release => release.Return<T>(ReleaseLockAsync(release, cancellationToken)),
@@ -70,6 +72,15 @@ internal sealed class SessionInterceptor(IStore store, StorePosition position) :
 
             yield return received;
         }
+    }
+
+    private async ValueTask<IndexPage> QueryAsync(Request.QueryIndex query, CancellationToken cancellationToken)
+    {
+        var page = await Next.ExecuteAsync(query, cancellationToken).ConfigureAwait(false);
+
+        // A query reads from the leaders of any buckets, and later reads must not return an older state.
+        position.Forget();
+        return page;
     }
 
     private async ValueTask<LockPlace?> TakeLockAsync(Request.TakeLock take, CancellationToken cancellationToken)

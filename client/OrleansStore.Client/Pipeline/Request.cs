@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Client.Pipeline;
 
@@ -48,6 +49,19 @@ internal static class Request
             ? throw new ArgumentException("A watch either starts at a revision or lists the current records first. Set only one of the two.")
             : Target;
     }
+
+    // Collections. All of these are idempotent.
+    public sealed record Collection(string Name, CollectionChange Change) : UnaryRequest<CollectionStatus>
+    {
+        /// <summary>Whether the nearest replica may answer, if it shows that there is nothing to change or to wait for.</summary>
+        public bool PrefersNearby { get; init; }
+    }
+
+    public sealed record ListCollections(string Prefix, string? Start, int Limit) : UnaryRequest<CollectionPage>;
+
+    public sealed record QueryIndex(string Name, IndexQuery Query) : UnaryRequest<IndexPage>;
+
+    public sealed record VerifyIndex(string Name, string Index, string? Cursor) : UnaryRequest<IndexDifferences>;
 
     // Locks
     public sealed record TakeLock(StoreKey Name, LockOptions Options, bool Waits, TimeSpan? Timeout) : UnaryRequest<LockPlace?>;

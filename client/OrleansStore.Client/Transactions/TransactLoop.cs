@@ -38,9 +38,15 @@ internal sealed class TransactLoop<T>(IStore view, Func<StoreTransaction, ValueT
             reader = round == 1 ? reader : reader.Next();
 
             // The awaits of this loop return to the caller's scheduler, because the callback may use the state of a grain.
-            if (await TryRoundAsync(new TransactRound(reader, _place), cancellationToken).ConfigureAwait(true) is (true, var result))
+            var current = new TransactRound(reader, _place);
+            if (await TryRoundAsync(current, cancellationToken).ConfigureAwait(true) is (true, var result))
             {
                 return result!;
+            }
+
+            foreach (var part in _rejection is null ? [] : current.Parts)
+            {
+                await part.OnRejectedAsync(_rejection?.Guard, cancellationToken).ConfigureAwait(true);
             }
 
             await Task.Delay(FirstPause * Math.Min(round, MaxPauses) * (0.5 + Random.Shared.NextDouble()), cancellationToken).ConfigureAwait(true);
@@ -104,11 +110,20 @@ internal sealed class TransactLoop<T>(IStore view, Func<StoreTransaction, ValueT
             // The store reads the files of a step before it checks the guards, so a conflict can also take this form.
             return false;
         }
+        catch (StoreException e) when (round.Parts.Any(part => part.IsConflict(e)))
+        {
+            return false;
+        }
         catch (Exception refusal) when (refusal is ArgumentException or StoreException { IsTransient: false, Code: not ErrorCode.OutcomeUnknown })
         {
             // Nothing was written, and current records may lead the function to other writes.
             if (await AreUnchangedAsync(round, round.End(isAbandoned: true, checksSingleRead: true), refusal, cancellationToken).ConfigureAwait(false))
             {
+                if (refusal is StoreException error && round.Parts.Select(part => part.Explain(error)).OfType<Exception>().FirstOrDefault() is { } explained)
+                {
+                    throw explained;
+                }
+
                 throw;
             }
 

@@ -22,6 +22,10 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
     private readonly Dictionary<RoundKey, Task<StoreFileInfo?>> _files = [];
     private readonly List<string> _changedFiles = [];
     private readonly HashSet<LockToken> _locks = [.. place.Locks];
+    private readonly Dictionary<object, IRoundPart> _parts = [];
+
+    // The guards of reads that the parts have made themselves.
+    private readonly List<Guard> _dependencies = [];
     private readonly Increments _increments = new(place);
     private bool _isOver;
 
@@ -29,6 +33,9 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
 
     /// <summary>The path of the first file that the round changes; null if there is none.</summary>
     public string? FirstChangedFile => _changedFiles.FirstOrDefault();
+
+    /// <summary>The parts. Use them after <see cref="End"/>.</summary>
+    public IEnumerable<IRoundPart> Parts => _parts.Values;
 
     private IEnumerable<Task> Reads => _gets.Values.Concat<Task>(_lists.Values).Concat(_files.Values);
 
@@ -169,6 +176,34 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
         }
     }
 
+    /// <summary>Adds a guard that validates a read, so that its failure is always a conflict.</summary>
+    public void DependOn(Guard guard)
+    {
+        lock (_gate)
+        {
+            ThrowIfOver();
+            CheckGuardLimit(1);
+            _dependencies.Add(guard);
+        }
+    }
+
+    public IRoundPart GetPart(object owner, Func<IRoundPart> create)
+    {
+        lock (_gate)
+        {
+            ThrowIfOver();
+            return _parts.TryGetValue(owner, out var part) ? part : _parts[owner] = create();
+        }
+    }
+
+    public List<Operation> WritesUnder(RoundKey prefix)
+    {
+        lock (_gate)
+        {
+            return [.. _written.Where(each => each.Key.IsUnder(prefix)).Select(static each => each.Value)];
+        }
+    }
+
     /// <summary>Adds a guard for each lock that does not protect the round yet.</summary>
     public void RequireLocks(ImmutableArray<LockToken> locks)
     {
@@ -226,13 +261,14 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
             var files = _files.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
             ImmutableArray<Guard> guards = isAbandoned ? [] : [.. _guards];
             ImmutableArray<Operation> writes = isAbandoned ? [] : [.. _written.Values];
-            return writes.IsEmpty && guards.IsEmpty && gets.Count + lists.Count + files.Count <= (checksSingleRead ? 0 : 1)
+            return writes.IsEmpty && guards.IsEmpty && gets.Count + lists.Count + files.Count + _dependencies.Count <= (checksSingleRead ? 0 : 1)
                 ? null
                 : new Transaction(
                     [
                         .. gets.Select(static each => GuardOf(each.Key, each.Value.Result?.Revision)),
                         .. lists.SelectMany(static each => GuardsOf(each.Key, each.Value.Result)),
                         .. files.Select(static each => GuardOf(each.Key, each.Value.Result?.Revision)),
+                        .. _dependencies,
                         .. guards
                     ], writes, StoreLimits.MaxValueBytes);
         }
@@ -293,7 +329,7 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
 
     private void CheckGuardLimit(int guards)
     {
-        if (_gets.Count + _files.Count + (GuardsPerList * _lists.Count) + _guards.Count + guards > StoreLimits.MaxGuards)
+        if (_gets.Count + _files.Count + (GuardsPerList * _lists.Count) + _dependencies.Count + _guards.Count + guards > StoreLimits.MaxGuards)
         {
             throw new ArgumentException(
                 $"A transaction reads and compares at most {StoreLimits.MaxGuards} keys; a list counts as {GuardsPerList}, however many records it has.");

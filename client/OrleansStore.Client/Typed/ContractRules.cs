@@ -51,6 +51,11 @@ internal sealed class ContractRules(bool reflects)
         }
     }
 
+    /// <summary>Whether the options omit a member if it has no setter.</summary>
+    public static bool IsOmitted(JsonPropertyInfo member) =>
+        (member.AttributeProvider is FieldInfo ? member.Options.IgnoreReadOnlyFields : member.Options.IgnoreReadOnlyProperties)
+        && !MemberStorage.IsCollection(member.PropertyType);
+
     public void ForWriting(JsonTypeInfo type)
     {
         foreach (var (member, storage) in Prepare(type))
@@ -135,10 +140,6 @@ internal sealed class ContractRules(bool reflects)
 
         bool IsShownByProperty(JsonPropertyInfo field) => !field.AttributeProvider!.IsDefined(typeof(JsonIncludeAttribute), inherit: false)
             && type.Properties.Any(other => other is { AttributeProvider: PropertyInfo, Get: not null } && JsonMerge.Names.Equals(other.Name, field.Name));
-
-        static bool IsOmitted(JsonPropertyInfo member) =>
-            (member.AttributeProvider is FieldInfo ? member.Options.IgnoreReadOnlyFields : member.Options.IgnoreReadOnlyProperties)
-            && !MemberStorage.IsCollection(member.PropertyType);
     }
 
     /// <summary>Refuses a value of a derived class that has more members than its contract, and a collection with members besides its elements.</summary>

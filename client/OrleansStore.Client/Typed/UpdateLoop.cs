@@ -77,7 +77,7 @@ internal sealed class UpdateLoop<T>(IStore store, IValueSerializer<T> serializer
             // The outcome query gets its own timeout, because the unanswered write has usually used up the update's.
             _lostWrites++;
             var query = new OutcomeOptions { Timeout = options?.Timeout, Seen = options?.Seen };
-            return await unknown.WithKey(key).SettleAsync(store, key, query, cancellationToken).ConfigureAwait(false);
+            return (await unknown.WithKey(key).SettleAsync(store, key, query, cancellationToken).ConfigureAwait(false))?.Revision;
         }
     }
 }

@@ -1,29 +1,18 @@
+using System.Text;
 using OrleansStore.Documents.Names;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents.Records;
 
-/// <summary>The keys of a collection. This is a stored format, which infra/docs/guides/documents.md describes.</summary>
+/// <summary>The keys of the documents of a collection. This is a stored format, which infra/docs/guides/documents.md describes.</summary>
 internal sealed class CollectionKeys(string name)
 {
-    private readonly string _prefix = LayerName.ToPrefix(name);
-
     public string Name => name;
 
-    public StoreKey Schema => StoreKey.FromText(_prefix + "schema");
+    public string Documents { get; } = LayerName.ToPrefix(name) + "doc/";
 
-    public StoreKey Build => StoreKey.FromText(_prefix + "build");
-
-    public string Documents => _prefix + "doc/";
-
-    public string Entries => _prefix + "index/";
+    /// <summary>Returns the id in the key of a document, which may have the prefix of a namespace.</summary>
+    public static string IdOf(StoreKey document) => KeyText.Decode(Encoding.UTF8.GetString(CollectionName.IdOf(document).Span));
 
     public StoreKey Document(string id) => StoreKey.FromText(Documents + LayerName.EncodeId(id));
-
-    /// <summary>Returns the key of the document that an entry names; null if its value is no id.</summary>
-    public StoreKey? FindDocument(string id) => id.Length is > 0 and <= LayerName.MaxIdBytes && KeyText.Encode(id) is var encoded
-        && LayerName.CountBytes(encoded) <= LayerName.MaxIdBytes ? StoreKey.FromText(Documents + encoded) : null;
-
-    public string IdOf(StoreKey document) => KeyText.Decode(document.GetText()[Documents.Length..]);
-
-    public string EntriesOf(string index) => $"{Entries}{index}/";
 }

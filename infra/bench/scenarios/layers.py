@@ -2,9 +2,9 @@
 
   trips  round trips and claims, with three datacenters 150 ms apart and the client beside the first
   rates  documents and jobs per second beside plain puts, and claims, with three datacenters side by side
-  sizes  the build of an index with a killed builder, a page and a claim, for each number of documents and jobs, with one datacenter
+  sizes  the build of an index beside a writer, a page and a claim, for each number of documents and jobs, with one datacenter
 """
-import argparse, contextlib, pathlib, subprocess, sys, tempfile
+import argparse, contextlib, pathlib, sys, tempfile
 
 from delays import delayed
 from servers import Store, publish, run
@@ -17,16 +17,9 @@ def measure_sizes(client: list[str], buckets: int, count: int) -> None:
         return [client[0], mode, client[1], f"k{buckets}-{count}", str(buckets), str(count)]
 
     run(*command("fill"))
-    with subprocess.Popen(command("build"), stdout=subprocess.PIPE, text=True) as builder:
-        assert builder.stdout
-        first = builder.stdout.readline().strip()
-        builder.kill()
-    if not first:
-        sys.exit("The first builder failed.")
-    lines = run(*command("build")).splitlines() if first.startswith("heap") else [first]
-    heaps = [float(line.split()[1]) for line in lines[:-1]] or [0.0]
-    print(f"{count:,}: {lines[-1]}" + (f", after a kill, with a heap of {min(heaps)} to {max(heaps)} MB" if first.startswith("heap") else ""))
-    if f" {count} " not in lines[-1]:
+    built = run(*command("build"))
+    print(f"{count:,}: {built}")
+    if f" {count} " not in built:
         sys.exit("The index does not have one entry for each document.")
     print(run(*command("page")), run(*command("claim")), sep="\n", flush=True)
 

@@ -25,6 +25,9 @@ internal sealed record IndexMember(ImmutableArray<string> Path, ValueKind Kind)
     /// <summary>Whether a document is refused if an object omits the last name of the path.</summary>
     public bool IsRequired { get; init; }
 
+    /// <summary>To how many of the last names of the path those two rules apply. With 2, they also apply if the enclosing object is omitted.</summary>
+    public int Levels { get; init; } = 1;
+
     /// <summary>Whether this member ignores case even if its index does not, as the names of an enum do.</summary>
     public bool IgnoresCase { get; init; }
 

@@ -35,11 +35,12 @@ internal static class IndexJson
 
     public static ImmutableArray<IndexMember> ReadMembers(JsonElement index) => [.. ReadArray(index, "members").Select(static json =>
     {
-        RequireOnly(json, "A member", "path", "kind", "default", "required", "ignoreCase");
+        RequireOnly(json, "A member", "path", "kind", "default", "required", "levels", "ignoreCase");
         return new IndexMember(ReadPath(json), ParseKind(json.TryGetProperty("kind", out var kind) ? ReadText(kind, "kind") : ""))
         {
             Default = json.TryGetProperty("default", out var value) && value.ValueKind != JsonValueKind.Null ? value.Clone() : null,
             IsRequired = ReadFlag(json, "required"),
+            Levels = ReadNumber(json, "levels"),
             IgnoresCase = ReadFlag(json, "ignoreCase"),
         };
     })];
@@ -124,6 +125,11 @@ internal static class IndexJson
         {
             writer.WritePropertyName("default");
             writer.WriteRawValue(value.GetRawText(), skipInputValidation: true);
+        }
+
+        if (member.Levels != 1)
+        {
+            writer.WriteNumber("levels", member.Levels);
         }
 
         WriteFlag(writer, "required", member.IsRequired);

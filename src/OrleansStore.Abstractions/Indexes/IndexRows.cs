@@ -21,7 +21,7 @@ internal sealed class IndexRows
     public string? Visit(JsonElement document, Func<JsonElement[], bool> accept)
     {
         var walk = new Walk(_members, accept);
-        walk.Continue(new Pending(_root, document, IsOmitted: false, Next: null));
+        walk.Continue(new Pending(_root, document, Omitted: 0, Next: null));
         return walk.Problem;
     }
 
@@ -35,8 +35,8 @@ internal sealed class IndexRows
     /// <summary>A name in the paths, with all members that pass through it, those that end there, and the names that follow.</summary>
     private sealed record Node(string Name, int[] Members, int[] Ends, Node[] Children);
 
-    /// <summary>A list of the values that the current row has yet to visit.</summary>
-    private sealed record Pending(Node Node, JsonElement Value, bool IsOmitted, Pending? Next);
+    /// <summary>A list of the values that the current row has yet to visit, each with the number of omitted names that lead to it.</summary>
+    private sealed record Pending(Node Node, JsonElement Value, int Omitted, Pending? Next);
 
     private sealed class Walk(ImmutableArray<IndexMember> members, Func<JsonElement[], bool> accept)
     {
@@ -52,9 +52,10 @@ internal sealed class IndexRows
                 return accept(_row);
             }
 
-            var (node, value, isOmitted, next) = pending;
+            var (node, value, omitted, next) = pending;
             foreach (var member in node.Ends)
             {
+                var isOmitted = omitted > 0 && omitted <= members[member].Levels;
                 _row[member] = isOmitted ? members[member].Default ?? default : value;
                 if (isOmitted && members[member].IsRequired)
                 {
@@ -78,7 +79,8 @@ internal sealed class IndexRows
                 else
                 {
                     var found = isNull || isArray ? default : DocumentJson.Find(value, child.Name);
-                    next = new Pending(child, found, IsOmitted: !isNull && !isArray && found.ValueKind == JsonValueKind.Undefined, next);
+                    var isOmitted = omitted > 0 || (!isNull && !isArray && found.ValueKind == JsonValueKind.Undefined);
+                    next = new Pending(child, found, isOmitted ? omitted + 1 : 0, next);
                 }
             }
 
@@ -86,7 +88,7 @@ internal sealed class IndexRows
         }
 
         private bool ContinueWithEach(Node elements, JsonElement array, Pending? next) =>
-            array.EnumerateArray().All(element => Continue(new Pending(elements, element, IsOmitted: false, next)));
+            array.EnumerateArray().All(element => Continue(new Pending(elements, element, Omitted: 0, next)));
 
         private bool Fail(string problem)
         {

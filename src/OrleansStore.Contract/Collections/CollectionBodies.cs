@@ -24,7 +24,9 @@ internal sealed record IndexBody(IReadOnlyList<MemberEntry> Members, string? Nam
 /// <param name="Default">The value that counts if the member is omitted.</param>
 /// <param name="Required">Whether a document that omits the member is refused.</param>
 /// <param name="IgnoreCase">Whether this member ignores case even if its index does not.</param>
-internal sealed record MemberEntry(IReadOnlyList<string> Path, string Kind, JsonElement? Default = null, bool Required = false, bool IgnoreCase = false);
+/// <param name="Levels">With 2, <c>default</c> and <c>required</c> also apply if the enclosing object is omitted, and so on. It is 1 by default.</param>
+internal sealed record MemberEntry(
+    IReadOnlyList<string> Path, string Kind, JsonElement? Default = null, bool Required = false, bool IgnoreCase = false, int? Levels = null);
 
 /// <summary>An index and its state.</summary>
 /// <param name="Name">Its name.</param>

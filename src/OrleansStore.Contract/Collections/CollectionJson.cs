@@ -75,7 +75,7 @@ internal static class CollectionJson
     {
         var index = info.Definition;
         var members = index.Members.Select(static each =>
-            new MemberEntry(each.Path, IndexJson.NameOf(each.Kind), each.Default, each.IsRequired, each.IgnoresCase));
+            new MemberEntry(each.Path, IndexJson.NameOf(each.Kind), each.Default, each.IsRequired, each.IgnoresCase, each.Levels == 1 ? null : each.Levels));
         return new(index.Name, NameOf(info.Phase), [.. members], index.IsUnique, index.IgnoresCase, index.Generation, ToEntries(info.Problems));
     }
 
@@ -125,8 +125,13 @@ internal static class CollectionJson
     {
         // A state from a later release counts as one in which the index cannot be queried yet.
         var phase = Phases.FirstOrDefault(each => NameOf(each) == answer.State, IndexPhase.Building);
-        var members = answer.Members.Select(static each =>
-            new IndexMember([.. each.Path], ParseKind(each.Kind)) { Default = each.Default, IsRequired = each.Required, IgnoresCase = each.IgnoreCase });
+        var members = answer.Members.Select(static each => new IndexMember([.. each.Path], ParseKind(each.Kind))
+        {
+            Default = each.Default,
+            IsRequired = each.Required,
+            Levels = each.Levels ?? 1,
+            IgnoresCase = each.IgnoreCase,
+        });
         var index = new IndexDefinition(answer.Name, [.. members], answer.Unique, answer.IgnoreCase);
         return new(index with { Generation = answer.Generation, IsDropped = phase == IndexPhase.Dropped }, phase, ToProblems(answer.Problems));
     }

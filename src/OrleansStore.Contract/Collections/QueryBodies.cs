@@ -35,10 +35,11 @@ internal sealed record QueryBody(
 /// <param name="StartsWith">The prefix of a text.</param>
 /// <param name="IgnoreCase">Whether texts that differ only in case are the same.</param>
 /// <param name="Default">The value that counts if the member is omitted.</param>
+/// <param name="Levels">With 2, <c>default</c> also applies if the enclosing object is omitted, and so on. It is 1 by default.</param>
 internal sealed record FilterBody(
     IReadOnlyList<string> Path, string? Kind = null, JsonElement? Equal = null, IReadOnlyList<JsonElement>? AnyOf = null, JsonElement? GreaterThan = null,
     JsonElement? AtLeast = null, JsonElement? LessThan = null, JsonElement? AtMost = null, string? StartsWith = null, bool IgnoreCase = false,
-    JsonElement? Default = null);
+    JsonElement? Default = null, int? Levels = null);
 
 /// <summary>A page of a query. It may have fewer documents than the limit, or none, and still not be the last.</summary>
 /// <param name="Items">The documents.</param>

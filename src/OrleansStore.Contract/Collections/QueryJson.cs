@@ -72,6 +72,7 @@ internal static class QueryJson
         var member = new IndexMember(IndexJson.ReadPath(json), kind)
         {
             Default = ReadValue(json, "default") is { ValueKind: not JsonValueKind.Null } fallback ? fallback : null,
+            Levels = IndexJson.ReadNumber(json, "levels"),
             IgnoresCase = IndexJson.ReadFlag(json, "ignoreCase"),
         };
         IndexJson.Validate(member);

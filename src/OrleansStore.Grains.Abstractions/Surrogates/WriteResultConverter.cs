@@ -16,6 +16,7 @@ internal sealed class WriteResultConverter : IConverter<WriteResult, WriteResult
             Succeeded = !surrogate.IsOtherwise,
             FailedStep = surrogate.FailedStep,
             Steps = surrogate.Steps is { } steps ? [.. steps] : [],
+            Refusal = surrogate.Refusal is { } refusal ? new(refusal.Document, refusal.Index, refusal.Reason, refusal.Holder) : null,
         };
 
     public WriteResultSurrogate ConvertToSurrogate(in WriteResult value) => new()
@@ -32,5 +33,6 @@ internal sealed class WriteResultConverter : IConverter<WriteResult, WriteResult
         IsOtherwise = !value.Succeeded,
         FailedStep = value.FailedStep,
         Steps = value.Steps.IsEmpty ? null : [.. value.Steps],
+        Refusal = value.Refusal is { } refusal ? new(refusal.Document, refusal.Index, refusal.Reason, refusal.Holder) : null,
     };
 }

@@ -39,4 +39,7 @@ internal struct WriteResultSurrogate
 
     [Id(11)]
     public StepResult[]? Steps;
+
+    [Id(12)]
+    public Requests.RefusalMessage? Refusal;
 }

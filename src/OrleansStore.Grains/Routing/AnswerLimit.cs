@@ -47,6 +47,9 @@ internal sealed class AnswerLimit(CallMemory memory) : IIncomingGrainCallFilter
             case RouterAnswer<WriteResult> { Result: { } result } answer:
                 Limit(context, answer, ReplySize.Of(result), NoResult, ErrorCode.OutcomeUnknown);
                 break;
+            case RouterAnswer<IndexPageMessage> { Result: { } page } answer:
+                Limit(context, answer, ReplySize.Of(page.Documents));
+                break;
             case RouterAnswer<FileContent> { Result: { } content } answer:
                 Limit(context, answer, FileBatches.LengthOf(content.Pieces));
                 break;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Abstractions.Requests;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Clustering;
 
@@ -27,6 +28,8 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         (byte)0, VersioningMessage.Of(new() { State = VersioningState.Suspended }),
         new SiloIntroduction(0, "not a name", "not a name", "nowhere"), default(GatheredRequests),
         new DeleteFile("a/k", NoTerms), new ReadFile("a/k", Offset: null, Version: null, new ReadTerms()),
+        ChangeCollection.Of("a/k", new(), prefersNearby: false), QueryIndex.Of("a/k", new("index")), new ListCollections("a/k", Start: null, Limit: 1),
+        new VerifyIndex("a/k", "index", Cursor: null),
     ];
 
     /// <summary>The interfaces of all grains and grain services of the store.</summary>
@@ -74,6 +77,7 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
             "Source" => "a/source",
             "Upload" => upload,
             "leases" => new[] { lease.Value },
+            "request" when Array.Find(Values, each => each is not (DeleteFile or ReadFile) && each.GetType() == Envelope) is { } given => given,
             "request" when Envelope?.GetConstructors()[0] is { } create => create.Invoke([.. create.GetParameters().Select(ValueOf)]),
             _ => Array.Find(Values, parameter.ParameterType.IsInstanceOfType) ?? throw new InvalidOperationException($"Add a value for {parameter}."),
         };

@@ -35,6 +35,7 @@ internal sealed class ReleasedDocuments(HttpStore store, HttpStore web)
         await CheckStatesAsync();
         await CheckTenantsAsync();
         await CheckValuesAsync();
+        await CheckAdoptionAsync();
     }
 
     private static string IdOf(int i) => i < Names.Length ? $"{Names[i]}/{i}" : $"u{i:000}";
@@ -147,9 +148,7 @@ internal sealed class ReleasedDocuments(HttpStore store, HttpStore web)
     private async Task CheckBuildAsync()
     {
         var readings = await _shop.OpenCollectionAsync<Reading>(
-            "readings",
-            indexes => indexes.Index("sensor", r => r.Sensor, r => r.Number).Unique("number", r => r.Number).Unique("code", r => r.Code),
-            new CollectionOptions { BuildsInBackground = false });
+            "readings", indexes => indexes.Index("sensor", r => r.Sensor, r => r.Number).Unique("number", r => r.Number).Unique("code", r => r.Code));
         Same("end of the build", await FailureOf(() => readings.WaitForIndexesAsync().WaitAsync(TimeSpan.FromMinutes(3))), nameof(IndexNotReadyException));
         Same("states of readings", await StatesAsync(readings), "code Failed, number Ready, sensor Ready");
         await QueryAsync("sensors", readings.By("sensor"), Measured.OrderBy(r => r.Sensor, StringComparer.Ordinal).Select(r => $"r{r.Number:000}"));
@@ -195,6 +194,16 @@ internal sealed class ReleasedDocuments(HttpStore store, HttpStore web)
         Same("cart", (await store.InKeyspace("typed").AsJson<Cart>().GetAsync("cart"))?.Value, Cart.Stored());
         var payments = await _shop.OpenCollectionAsync<Payment>("payments", indexes => indexes.Index("amount", p => p.Amount));
         Same("payments", (await payments.By("amount").Descending().ToListAsync()).Select(item => item.Value), Payment.All.Reverse());
+    }
+
+    private async Task CheckAdoptionAsync()
+    {
+        foreach (var name in new[] { "users", "readings", "{catalog}/products", "payments" })
+        {
+            await Until.TrueAsync($"{name} has only its schema and documents", async () =>
+                (await _shop.CountAsync($"{name}/@")).Count == (await _shop.CountAsync($"{name}/@doc/")).Count + 1);
+            Assert.StartsWith("""{"format":2,""", await _shop.GetTextAsync($"{name}/@schema"));
+        }
     }
 
     private sealed record Address(string City);

@@ -1,4 +1,5 @@
-using OrleansStore.Documents.Maintenance;
+using System.Collections.Concurrent;
+using System.Diagnostics;
 
 namespace OrleansStore.Layers.Tests.Collections;
 
@@ -11,57 +12,76 @@ public sealed class BuildTests(LayerStore fixture) : IClassFixture<LayerStore>
     public async Task NewIndex_IsBuiltInTheBackground_AndKeptByAnOlderInstance()
     {
         var old = await FillAsync(250);
+
         var waiting = await _store.OpenUsersAsync();
-        Assert.True((await Assert.ThrowsAsync<IndexNotReadyException>(() => waiting.By("email").IdsAsync())).IsTransient);
         await old.PutAsync("000", new User("first@x"));
         await old.PutAsync("249", new User("last@x"));
-
-        await _store.OpenCollectionAsync<User>("users", Users.Indexes, new() { Clock = new HastyClock() });
 
         await Until.TrueAsync("the indexes are ready", async () => (await old.GetIndexesAsync()).All(index => index.State == IndexState.Ready));
         await Assert.ThrowsAsync<UniqueIndexException>(async () => await old.PutAsync("new", new User("200@x")));
         Assert.Equal((250, "000 249"), (await waiting.By("email").CountAsync(), await waiting.By("email").AtLeast("a").IdsAsync()));
         Assert.True((await old.VerifyAsync()).IsConsistent);
-        Assert.Null(await _store.GetAsync("users/@build"));
     }
 
     [Fact]
-    public async Task Build_ContinuesFromItsPosition()
-    {
-        await FillAsync(150);
-        var users = await _store.OpenUsersAsync();
-        var first = await _store.DumpAsync("users/@index/email/1/0");
-
-        Assert.False(await new IndexPass(users.Stored, TimeProvider.System).StepAsync(continues: true, default));
-
-        Assert.Equal(100, first.Count);
-        Assert.Equal(first, await _store.DumpAsync("users/@index/email/1/0"));
-        Assert.Equal(150, await users.By("email").CountAsync());
-    }
-
-    [Fact]
-    public async Task FailedIndex_NamesItsDocuments_StopsNoWriter_AndCanBeBuiltAgain()
+    public async Task FailedIndex_NamesItsDocuments_RefusesOnlyNewDuplicates_AndCanBeBuiltAgain()
     {
         var old = await FillAsync(3);
         await old.PutAsync("copy", new User("001@X"));
-        await old.PutAsync("long", new User(new string('a', 500)));
+        await _store.WriteAsync("users/@doc/odd%20one", """{"Email":7}""");
 
         var users = await _store.OpenUsersAsync();
 
         var failed = await Assert.ThrowsAsync<IndexNotReadyException>(() => users.WaitForIndexesAsync());
         Assert.Equal((IndexState.Failed, 2), (failed.Status.State, failed.Status.Problems.Length));
-        Assert.All(["'001'", "'copy'", "'long'"], id => Assert.Contains(id, failed.Message));
+        Assert.All(["'001'", "'copy'", "'odd one'"], id => Assert.Contains(id, failed.Message));
         Assert.Equal(5, await users.By("team").CountAsync());
-        await users.PutAsync("third", new User("001@x"));
-        await Task.WhenAll(users.DeleteAsync("001").AsTask(), users.DeleteAsync("copy").AsTask(), users.DeleteAsync("long").AsTask());
+        await Assert.ThrowsAsync<UniqueIndexException>(async () => await users.PutAsync("third", new User("002@x")));
+        await users.DeleteManyAsync(["001", "odd one"]);
         await users.RebuildIndexAsync("email");
         await users.WaitForIndexesAsync();
-        Assert.Equal("000 third 002", await users.By("email").IdsAsync());
-        Assert.Equal(3, (await _store.DumpAsync("users/@index/email/")).Count);
+        Assert.Equal("000 copy 002", await users.By("email").IdsAsync());
+        var schema = await _store.DumpAsync("users/@schema");
+        await users.RebuildIndexAsync("email");
+        Assert.Equal(schema, await _store.DumpAsync("users/@schema"));
     }
 
     [Fact]
-    public async Task DroppedIndex_LosesItsEntries_AndDoesNotComeBack()
+    public async Task FailedIndex_IsReportedThroughTrace_WhenItIsOpened()
+    {
+        var (name, warnings) = ($"{Guid.NewGuid():N}", new Warnings());
+        await _store.WriteAsync($"{name}/@doc/1", """{"Email":7}""");
+        Trace.Listeners.Add(warnings);
+        try
+        {
+            await _store.OpenCollectionAsync<User>(name, Users.Indexes);
+
+            Assert.Contains(warnings.Lines, line => line.Contains($"'email' of '{name}'", StringComparison.Ordinal));
+        }
+        finally
+        {
+            Trace.Listeners.Remove(warnings);
+            warnings.Dispose();
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task RemovedIndexes_AreDeclaredAgain_ByTheNextWrite(bool isInTransaction)
+    {
+        var users = await _store.OpenUsersAsync();
+        await users.PutAsync("1", new User("a@x"));
+        await _store.DeleteAsync("users/@schema").ThrowIfNotApplied();
+        await Until.TrueAsync("the bucket has no schema", async () => await _store.CommitAsync(
+            new([Guard.Compare(StoreKey.FromText("users/@doc/2"), CompareField.Schema, CompareOperator.Equal, long.MaxValue)], [])) is WriteOutcome.Applied);
+
+        await Assert.ThrowsAsync<UniqueIndexException>(async () =>
+            await (isInTransaction ? _store.TransactAsync(tx => users.In(tx).PutAsync("2", new User("a@x"))) : users.PutAsync("2", new User("a@x"))));
+    }
+
+    [Fact]
+    public async Task DroppedIndex_IsNotEnforced_AndDoesNotComeBack()
     {
         var users = await _store.OpenUsersAsync();
         await users.PutAsync("1", new User("a@x"));
@@ -70,31 +90,19 @@ public sealed class BuildTests(LayerStore fixture) : IClassFixture<LayerStore>
 
         await Assert.ThrowsAsync<IndexNotReadyException>(() => users.By("email").IdsAsync());
         await (await _store.OpenUsersAsync()).PutAsync("2", new User("a@x"));
-        Assert.Empty(await _store.DumpAsync("users/@index/email/"));
+        Assert.Equal(IndexState.Dropped, (await users.GetIndexesAsync())[0].State);
     }
 
     [Fact]
-    public async Task Opening_IsSafeForManyCallers_AndThenTakesOneLocalRead()
+    public async Task Opening_IsSafeForManyCallers()
     {
         var opened = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => _store.OpenUsersAsync()));
         Assert.All(await Task.WhenAll(opened.Select(users => users.By("email").IdsAsync())), Assert.Empty);
-        List<ReadConsistency?> reads = [];
-        var counting = new FaultyStore(
-            _store) { OnGet = options => reads.Add(options?.Consistency), OnCommit = (_, _) => throw new InvalidOperationException() };
-
-        await counting.OpenUsersAsync();
-
-        Assert.Equal([ReadConsistency.Eventual], reads);
     }
 
     [Fact]
-    public async Task SchemaOfALaterRelease_IsRefused()
-    {
-        var users = await _store.OpenUsersAsync();
-        await _store.PutTextAsync("users/@schema", """{"format":2}""").ThrowIfNotApplied();
-
-        Assert.Equal(ErrorCode.UnsupportedFormat, (await Assert.ThrowsAsync<StoreException>(async () => await users.PutAsync("1", new User("a")))).Code);
-    }
+    public async Task OwnImplementationOfAStore_IsRefused() =>
+        Assert.Contains("does not support collections", (await Assert.ThrowsAsync<NotSupportedException>(new FaultyStore(_store).OpenUsersAsync)).Message);
 
     private async Task<DocumentCollection<User>> FillAsync(int count)
     {
@@ -104,9 +112,12 @@ public sealed class BuildTests(LayerStore fixture) : IClassFixture<LayerStore>
         return users;
     }
 
-    /// <summary>A clock for which another builder seems to stand still after a few milliseconds.</summary>
-    private sealed class HastyClock : TimeProvider
+    private sealed class Warnings : TraceListener
     {
-        public override long TimestampFrequency => base.TimestampFrequency / 1000;
+        public ConcurrentQueue<string> Lines { get; } = [];
+
+        public override void Write(string? message) => WriteLine(message);
+
+        public override void WriteLine(string? message) => Lines.Enqueue(message ?? "");
     }
 }

@@ -21,16 +21,8 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
 
         await users.PutAsync("a {1}", new User("Ada@x", "blue team", -5, ["{t}"]));
 
-        Assert.Equal(
-            [
-                "users/@doc/a%20|7B1|7D", "users/@index/email/1/ada@x#", "users/@index/tag/1/|7Bt|7D#a%20|7B1|7D",
-                "users/@index/team/1/blue%20team#n499.4~#a%20|7B1|7D", "users/@schema",
-            ],
-            (await _store.DumpAsync()).Select(line => line.Split(' ')[0]));
-        Assert.EndsWith(
-            """{"name":"tag","members":[{"path":["Tags","[]"],"kind":"Text"}],"""
-            + """ "isUnique":false,"ignoresCase":false,"state":"Ready","generation":1,"problems":[]}]}""".TrimStart(),
-            await _store.GetTextAsync("users/@schema"));
+        Assert.Equal(["users/@doc/a%20|7B1|7D", "users/@schema"], (await _store.DumpAsync()).Select(line => line.Split(' ')[0]));
+        Assert.EndsWith("""{"name":"tag","members":[{"path":["Tags","[]"],"kind":"text"}]}]}""", await _store.GetTextAsync("users/@schema"));
     }
 
     [Fact]
@@ -129,21 +121,24 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
         await RefusedAsync("kind Number", () => users.By("team").Equal("blue").AtLeast("7").ToListAsync().AsTask());
         await RefusedAsync("no member for another", () => users.By("email").Equal("a", "b").ToListAsync().AsTask());
         await RefusedAsync("must come before", () => users.By("team").AtLeast("a").Equal(1).ToListAsync().AsTask());
-        await RefusedAsync("at most 400", () => users.By("email").Equal(new string('a', 401)).ToListAsync().AsTask());
-        await RefusedAsync("not from this query", () => users.By("team").Equal("red").PageAsync(1, cursor).AsTask());
-        await RefusedAsync("not from this query", () => users.By("team").Equal("blue").Descending().PageAsync(1, cursor).AsTask());
-        await RefusedAsync("not from this query", () => users.By("team").PageAsync(1, "%%").AsTask());
+        await RefusedAsync("400", () => users.By("email").AtLeast(new string('a', 500)).ToListAsync().AsTask());
+        await RefusedAsync("cursor", () => users.By("team").Equal("red").PageAsync(1, cursor).AsTask());
+        await RefusedAsync("cursor", () => users.By("team").Equal("blue").Descending().PageAsync(1, cursor).AsTask());
+        await RefusedAsync("cursor", () => users.By("team").PageAsync(1, "%%").AsTask());
         await RefusedAsync("not from a scan", () => users.PageAsync(1, cursor).AsTask());
-        await RefusedAsync("limit is 400", () => users.PutAsync("1", new User(new string('a', 401))).AsTask());
-        await RefusedAsync("more than 50", () => users.PutAsync("1", new User("a", Tags: [.. Enumerable.Range(0, 49).Select(i => $"{i}")])).AsTask());
+        await RefusedAsync("32 alternatives", () => users.By("team").AnyOf(Enumerable.Range(0, 33).Select(i => $"{i}")).CountAsync().AsTask());
+        await RefusedAsync("no condition", () => users.By("team").Where(user => user.Score, atLeast: null).CountAsync().AsTask());
+        await RefusedAsync("200", () => users.PutAsync("1", new User("a", Tags: [.. Enumerable.Range(0, 201).Select(i => $"{i}")])).AsTask());
+        await RefusedAsync("at most 256", () => users.DeleteManyAsync(["1", new string('{', 86)]).AsTask());
         await RefusedAsync("at most 256", () => users.PutAsync(new string('{', 86), new User("c")).AsTask());
         await RefusedAsync("translate", () => users.PutAsync("\uD800", new User("c")).AsTask());
         await RefusedAsync("not a JSON object", () => raw.PutAsync("3", "text").AsTask());
-        await RefusedAsync("Score must be of the kind Number", () => raw.PutAsync("3", new { Score = "high" }).AsTask());
+        await RefusedAsync("Score", () => raw.PutAsync("3", new { Score = "high" }).AsTask());
         await RefusedAsync("cannot be indexed", () => _store.OpenCollectionAsync<User>("other", indexes => indexes.Index("n", user => user.Email!.Length)));
         await RefusedAsync("contains no '/@'", () => _store.OpenCollectionAsync<User>("users/@doc"));
         await Assert.ThrowsAsync<InvalidOperationException>(
             () => _store.OpenCollectionAsync<User>("users", indexes => indexes.Index("email", user => user.Email)));
+        await RefusedAsync("Score", () => _store.TransactAsync(tx => raw.In(tx).PutAsync("3", new { Score = "high" })).AsTask());
         var failed = await Assert.ThrowsAsync<StoreException>(async () => await users.PutAsync("1", new User("c"), WriteCondition.NotExists));
 
         Assert.Equal(ErrorCode.PreconditionFailed, failed.Code);
@@ -151,20 +146,6 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
 
         static async Task RefusedAsync(string message, Func<Task> call) =>
             Assert.Contains(message, (await Assert.ThrowsAnyAsync<ArgumentException>(call)).Message);
-    }
-
-    [Fact]
-    public async Task FullTransaction_CommitsNoHalfOfADocument_EvenIfTheErrorIsCaught()
-    {
-        var users = await _store.OpenUsersAsync();
-
-        await Assert.ThrowsAsync<StoreException>(async () => await _store.TransactAsync(async tx =>
-        {
-            Enumerable.Range(1, StoreLimits.MaxOperations - 1).ToList().ForEach(i => tx.Put($"k{i}", "v"));
-            await Assert.ThrowsAsync<ArgumentException>(async () => await users.In(tx).PutAsync("1", new User("a@x")));
-        }));
-
-        Assert.Equal(0, await users.CountAsync());
     }
 
     [Theory]
@@ -217,27 +198,128 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
         Assert.Equal("1", await parcels.By("size").Equal(Size.Large, DayOfWeek.Monday, noon.UtcDateTime).IdsAsync());
         Assert.Equal(("1", "1"), (await parcels.By("key").Equal(key).IdsAsync(), await parcels.By("item").Equal("y").IdsAsync()));
         Assert.Equal("2", await parcels.By("item").Equal(null).IdsAsync());
-        Assert.Contains("parcels/@index/size/1/Large#p500.1#2027-01-01T10:00:00.0000000Z#1", (await _store.DumpAsync()).Select(line => line.Split(' ')[0]));
     }
 
     [Fact]
-    public async Task Verify_FindsAndRepairs_WhatBypassedTheCollection()
+    public async Task PlainWrites_MaintainTheIndexes_OrAreRefused()
     {
         var users = await _store.OpenUsersAsync();
-        await users.PutAsync("1", new User("a@x"));
+        await users.PutAsync("1", new User("typo@x"));
         await users.PutAsync("2", new User("b@x"));
-        await _store.PutTextAsync("users/@doc/1", """{"email":"c@x"}""").ThrowIfNotApplied();
-        await _store.PutTextAsync("users/@doc/2", "no JSON").ThrowIfNotApplied();
-
-        Assert.Equal("", await users.By("email").IdsAsync());
-        Assert.Contains("users/@doc/2", (await Assert.ThrowsAsync<FormatException>(async () => await users.GetAsync("2"))).Message);
-        await users.PutAsync("3", new User("b@x"));
-        Assert.True(await users.VerifyAsync() is { Documents: 3, MissingEntries: 1, StaleEntries: 3, UnusableDocuments: 1 });
-        await users.VerifyAsync(repair: true);
         await users.DeleteAsync("2");
+        await users.PutAsync("3", new User("b@x"));
 
-        Assert.True((await users.VerifyAsync()).IsConsistent);
-        Assert.Equal("3 1", await users.By("email").IdsAsync());
+        await _store.WriteAsync("users/@doc/1", """{"email":"a@x"}""");
+        var duplicate = await Assert.ThrowsAsync<StoreException>(() => _store.WriteAsync("users/@doc/2", """{"Email":"B@x"}"""));
+        var invalid = await Assert.ThrowsAsync<StoreException>(() => _store.WriteAsync("users/@doc/2", "no JSON"));
+
+        Assert.Equal((ErrorCode.DuplicateValue, ErrorCode.InvalidDocument), (duplicate.Code, invalid.Code));
+        Assert.Equal("1 3", await users.By("email").IdsAsync());
+        Assert.True(await users.VerifyAsync() is { Documents: 2, IsConsistent: true });
+    }
+
+    [Fact]
+    public async Task Put_ReturnsTheRevision_WhichAConditionAccepts()
+    {
+        var users = await _store.OpenUsersAsync();
+
+        // Some of these values lie in other buckets than their documents.
+        foreach (var id in "abcdefgh".Select(letter => $"{letter}"))
+        {
+            var revision = await users.PutAsync(id, new User($"{id}@x"));
+            Assert.Equal((await users.GetAsync(id))!.Revision, revision);
+            Assert.NotEqual(revision, await users.PutAsync(id, new User($"{id}@y"), WriteCondition.RevisionIs(revision)));
+            await Assert.ThrowsAsync<StoreException>(async () => await users.DeleteAsync(id, WriteCondition.RevisionIs(revision)));
+        }
+    }
+
+    [Fact]
+    public async Task ManyDocuments_ArePutReadAndDeleted_AndARefusalStopsNoOther()
+    {
+        var users = await _store.OpenUsersAsync();
+        var all = Enumerable.Range(0, 40).ToDictionary(i => $"{i} x", i => new User($"{i}@x"));
+
+        var revisions = await users.PutManyAsync(all);
+        var failed = await Assert.ThrowsAsync<PutManyException>(async () => await users.PutManyAsync([new("a", new("7@x")), new("b", new("b@x"))]));
+
+        Assert.Equal(revisions, (await users.GetManyAsync(all.Keys)).Select(item => item!.Revision));
+        Assert.True(failed.Results is [{ Error: UniqueIndexException { OwnerId: "7 x" } } first, { Error: null }] && first.Key.GetText() == "a");
+        Assert.Equal([null, "b@x"], (await users.GetManyAsync(["a", "b"])).Select(item => item?.Value.Email));
+        Assert.Equal((40, "b"), (await users.DeleteManyAsync(all.Keys.Append("a")), await users.By("email").IdsAsync()));
+    }
+
+    [Fact]
+    public async Task AlternativesAndFilters_SelectDocuments_InTheOrderOfTheNextMember()
+    {
+        var users = await _store.OpenUsersAsync();
+        User[] all = [new("a@x", "blue", 4, ["t"]), new("b@y", "red", 3), new(null, "green", 2, ["t"]), new("B@x", "blue", 1, ["u", "t"]), new(null, "red", 5)];
+        await users.PutManyAsync(all.Select((user, i) => KeyValuePair.Create($"{i}", user)));
+        var two = users.By("team").AnyOf("blue", "red", "blue");
+
+        var first = await two.Where(user => user.Score, greaterThan: 1).Descending().PageAsync(2);
+        var second = await two.Where(user => user.Score, greaterThan: 1).Descending().PageAsync(2, first.NextCursor);
+
+        Assert.Equal(("3 1 0 4", 4, "4 0", "1"), (await two.IdsAsync(), await two.CountAsync(), first.Ids(), second.Ids()));
+        Assert.Equal(("3 0", "4"), (await two.Where(user => user.Tags, "t").IdsAsync(), await two.Where(user => user.Email, null).IdsAsync()));
+        Assert.Equal("3 1", await two.Where(user => user.Email, startsWith: "b", ignoreCase: true).IdsAsync());
+        Assert.Equal(1, await two.Where(user => user.Score, anyOf: [1, 3]).Where(user => user.Team, "red").CountAsync());
+        Assert.Equal("3 0", await users.By("team").Equal("blue").AnyOf(Enumerable.Range(1, 4).ToList()).IdsAsync());
+        Assert.Equal(("", 0), (await users.By("team").AnyOf().IdsAsync(), await users.By("team").AnyOf().CountAsync()));
+    }
+
+    [Fact]
+    public async Task Cursor_Works_AfterItsBoundHasMoved()
+    {
+        var users = await _store.OpenUsersAsync();
+        await Parallel.ForAsync(1, 4, (i, stop) => users.PutAsync($"{i}", new User(null, "blue", 10 * i), stop));
+
+        var first = await users.By("team").Equal("blue").AtLeast(1).PageAsync(2);
+        var second = await users.By("team").Equal("blue").AtLeast(2).PageAsync(2, first.NextCursor);
+
+        Assert.Equal(("1 2", "3"), (first.Ids(), second.Ids()));
+    }
+
+    [Fact]
+    public async Task LongTexts_AreStored_AndOnlyEqualOnesAreDuplicates()
+    {
+        var (users, text) = (await _store.OpenUsersAsync(), new string('\u3042', 140));
+
+        await users.PutAsync("1", new User(text + "a", text));
+        await users.PutAsync("2", new User(text + "b"));
+
+        await Assert.ThrowsAsync<UniqueIndexException>(async () => await users.PutAsync("3", new User(text + "A")));
+        Assert.Equal(("2", "1"), (await users.By("email").Equal(text + "b").IdsAsync(), await users.By("team").Equal(text).IdsAsync()));
+    }
+
+    [Fact]
+    public async Task Case_IsFoldedByAFixedTable()
+    {
+        var users = await _store.OpenUsersAsync();
+
+        await users.PutAsync("1", new User("Wach\u017Ftube"));
+
+        Assert.Equal("1", await users.By("email").Equal("WACHSTUBE").IdsAsync());
+    }
+
+    [Fact]
+    public async Task UnreadableDocument_IsNamed_AndListsCanPassIt()
+    {
+        List<string> skipped = [];
+        var users = await _store.OpenCollectionAsync<User>("users", Declare);
+        var tolerant = await _store.OpenCollectionAsync<User>("users", Declare, new() { OnUnreadable = error => skipped.Add(error.DocumentId) });
+        await Parallel.ForAsync(0, 4, (i, stop) => users.PutAsync($"{i}", new User(null, Score: i), stop));
+        await _store.WriteAsync("users/@doc/1", """{"Email":1776,"Score":1}""");
+
+        var failed = await Assert.ThrowsAsync<UnreadableDocumentException>(async () => await users.By("score").PageAsync(2));
+
+        Assert.Matches(@"'1' of 'users'.*\$\.Email", failed.Message);
+        Assert.Equal("2 3", (await users.By("score").PageAsync(2, failed.NextCursor)).Ids());
+        Assert.Equal(("0 2 3", "0 2"), (await tolerant.By("score").IdsAsync(), (await tolerant.PageAsync(3)).Ids()));
+        Assert.Equal(3, await tolerant.ScanAsync().CountAsync());
+        Assert.Equal(["1", "1", "1"], skipped);
+        Assert.True(await users.VerifyAsync() is { UnusableDocuments: 1, Problems: [{ DocumentId: "1" }] });
+
+        static void Declare(IndexBuilder<User> indexes) => indexes.Index("score", user => user.Score);
     }
 
     [Fact]
@@ -256,7 +338,7 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
         });
 
         await own.Server.AdvanceClockAsync(TimeSpan.FromHours(2));
-        await Until.TrueAsync("one document is left", async () => (await store.DumpAsync()).Count == 5);
+        await Until.TrueAsync("one document is left", async () => (await store.DumpAsync()).Count == 2);
         Assert.Equal("longer", await users.By("team").IdsAsync());
         await own.Server.AdvanceClockAsync(TimeSpan.FromHours(2));
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using OrleansStore.Documents.Indexes;
 using OrleansStore.Documents.Names;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Layers.Tests.Collections;
 
@@ -15,15 +15,22 @@ public sealed class KeyOrderTests
     public static TheoryData<int> Seeds => [1, 2, 3];
 
     [Theory, MemberData(nameof(Seeds))]
-    public void Texts_SortByCodePoints_AndHaveNoBrace(int seed)
+    public void Texts_SortByCodePoints(int seed)
     {
         var random = new Random(seed);
-        var texts = Check(ValueKind.Text, () => string.Concat(random.GetItems(Letters, random.Next(5))), (a, b) => Points(a).SequenceCompareTo(Points(b)));
-
-        Assert.All(texts, text => Assert.Equal(text, KeyText.Decode(KeyText.Encode(text))));
-        Assert.DoesNotContain(texts, text => KeyText.Encode(text).AsSpan().ContainsAny('{', '}'));
+        Check(ValueKind.Text, () => string.Concat(random.GetItems(Letters, random.Next(5))), (a, b) => Points(a).SequenceCompareTo(Points(b)));
 
         static int[] Points(string text) => [.. text.EnumerateRunes().Select(rune => rune.Value)];
+    }
+
+    [Theory, MemberData(nameof(Seeds))]
+    public void Ids_AreEscapedReversibly_InOrder_AndWithoutBraces(int seed)
+    {
+        var random = new Random(seed);
+        var ids = Enumerable.Range(0, 400).Select(_ => string.Concat(random.GetItems(Letters, random.Next(5)))).Order(StringComparer.Ordinal).ToList();
+
+        Assert.Equal(ids, ids.Select(KeyText.Encode).Order(StringComparer.Ordinal).Select(KeyText.Decode));
+        Assert.DoesNotContain(ids, id => KeyText.Encode(id).AsSpan().ContainsAny('{', '}'));
     }
 
     [Theory, MemberData(nameof(Seeds))]
@@ -55,9 +62,9 @@ public sealed class KeyOrderTests
     [InlineData("1e600", null)]
     [InlineData("\"NaN\"", null)]
     public void Numbers_KeepTheirStoredForm(string json, string? key) =>
-        Assert.Equal(key, ValueCodec.TryEncode(JsonElement.Parse(json), ValueKind.Number, ignoreCase: false));
+        Assert.Equal(key, ValueCodec.TryEncode(JsonElement.Parse(json), ValueKind.Number, false) is [_, .. var body] ? Encoding.UTF8.GetString(body) : null);
 
-    private static List<T> Check<T>(ValueKind kind, Func<T> next, Comparison<T>? compare = null)
+    private static void Check<T>(ValueKind kind, Func<T> next, Comparison<T>? compare = null)
     {
         var values = Enumerable.Range(0, 400).Select(_ => next()).ToList();
         values.Sort(compare ??= Comparer<T>.Default.Compare);
@@ -70,10 +77,11 @@ public sealed class KeyOrderTests
         }
 
         Assert.True(Key(null, "~").AsSpan().SequenceCompareTo(Key(values[0], "")) < 0);
-        return values;
 
         byte[] Key(object? value, string rest) =>
-            Encoding.UTF8.GetBytes(
-                (ValueCodec.TryEncode(JsonSerializer.SerializeToElement(value), kind, false) ?? throw new FormatException($"{value}")) + "#" + rest);
+        [
+            .. ValueCodec.Append([], ValueCodec.TryEncode(JsonSerializer.SerializeToElement(value), kind, false) ?? throw new FormatException($"{value}")),
+            .. Encoding.UTF8.GetBytes(rest),
+        ];
     }
 }

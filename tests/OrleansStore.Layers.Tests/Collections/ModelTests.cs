@@ -1,8 +1,6 @@
-using OrleansStore.Documents.Maintenance;
-
 namespace OrleansStore.Layers.Tests.Collections;
 
-/// <summary>Two versions of an application write at once, while documents expire and builders die. A dictionary is the model.</summary>
+/// <summary>Two versions of an application write at once, while documents expire and new indexes are built. A dictionary is the model.</summary>
 /// <remarks>The seed chooses the operations. Each writer has ids of its own, so the model is exact, but all compete for the same few unique values.</remarks>
 public sealed class ModelTests
 {
@@ -21,17 +19,17 @@ public sealed class ModelTests
         var current = await view.OpenCollectionAsync<User>("users");
         await Task.WhenAll(Enumerable.Range(0, 120).Select(i => PutAsync($"{i % Writers}-{i / Writers}", new User(null, $"t{i % 4}", i - 60), expires: false)));
         List<string> built = [];
-        var (kills, refusals) = (0, 0);
+        var refusals = 0;
 
         for (var round = 0; round < Rounds; round++)
         {
             if (round % 6 == 0)
             {
                 built.Add($"{round}");
-                current = await view.OpenCollectionAsync<User>("users", Declare, Users.ByHand);
+                current = await view.OpenCollectionAsync<User>("users", Declare);
             }
 
-            await Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => WriteAsync(writer, new Random(random.Next()))).Append(BuildAsync(random.Next(6))));
+            await Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => WriteAsync(writer, new Random(random.Next()))));
             Assert.DoesNotContain(model.Values.GroupBy(each => each.User.Email?.ToUpperInvariant()), same => same.Key is not null && same.Count() > 1);
             if (random.Next(5) == 0)
             {
@@ -50,11 +48,13 @@ public sealed class ModelTests
             var byTeam = users.OrderBy(each => each.User.Team, StringComparer.Ordinal).ThenBy(each => each.User.Score);
             Assert.Equal((Ids(byTeam), users.Count), (await current.By($"team{name}").IdsAsync(), await current.By($"team{name}").CountAsync()));
             Assert.Equal(Ids(users.Where(each => each.User.Tags?.Contains("g1") == true)), await current.By($"tag{name}").Equal("g1").IdsAsync());
+            var some = users.Where(each => each.User is { Team: "t1" or "t3", Score: > 0, Email: null }).OrderBy(each => each.User.Score);
+            Assert.Equal(Ids(some), await current.By($"team{name}").AnyOf("t3", "t1").GreaterThan(0).Where(user => user.Email, null).IdsAsync());
             Assert.Equal(users.Count, await current.By($"login{name}").CountAsync());
         }
 
         Assert.Empty((await current.VerifyAsync()).Problems);
-        Assert.True(kills > 0 && refusals > 0, $"The run had {kills} killed builders and {refusals} refused duplicates.");
+        Assert.NotEqual(0, refusals);
 
         void Declare(IndexBuilder<User> indexes) => built.ForEach(name => indexes
             .Index($"team{name}", user => user.Team, user => user.Score).Index($"tag{name}", user => user.Tags).Unique($"login{name}", user => user.Email));
@@ -63,25 +63,6 @@ public sealed class ModelTests
         {
             await current.PutAsync(id, user, timeToLive: expires ? TimeSpan.FromHours(1) : null);
             model[id] = (user, expires);
-        }
-
-        // The builder dies at one of its commits, which may or may not take effect.
-        async Task BuildAsync(int commits)
-        {
-            var dying = new FaultyStore(view);
-            dying.OnCommit = async (transaction, options) =>
-            {
-                var left = Interlocked.Decrement(ref commits);
-                _ = left == -1 ? await view.CommitAsync(transaction, options) : null;
-                return left < 0 ? throw new KilledException() : null;
-            };
-            var stored = new StoredCollection(dying, current.Stored.Keys);
-            kills += await Record.ExceptionAsync(() => new IndexPass(stored, TimeProvider.System, pageSize: 15).StepAsync(continues: true, default)) switch
-            {
-                null => 0,
-                KilledException => 1,
-                var other => throw other,
-            };
         }
 
         async Task WriteAsync(int writer, Random dice)
@@ -139,6 +120,4 @@ public sealed class ModelTests
     }
 
     private sealed record OldUser(string? Email);
-
-    private sealed class KilledException : Exception;
 }

@@ -1,4 +1,6 @@
 using OrleansStore.Contract;
+using OrleansStore.Contract.Collections;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Client.Http.Answers;
 
@@ -11,6 +13,9 @@ internal sealed record Problem(ErrorCode Code, string Detail, int? FailedGuard, 
 {
     // The store sends this with status 429 instead of a 401, after many bad credentials from one address.
     private const string TooManyFailures = "too-many-failures";
+
+    /// <summary>The details of a write that a collection has refused.</summary>
+    public IndexRefusal? Refusal { get; init; }
 
     /// <summary>The index of the operation that failed, which the store names only in the detail; null if it names none.</summary>
     public int? FailedStep => Detail.Split("operation is step ") is [_, var rest] && ushort.TryParse(rest.Split(' ')[0], out var step) ? step : null;
@@ -25,7 +30,10 @@ internal sealed record Problem(ErrorCode Code, string Detail, int? FailedGuard, 
     {
         { Code: TooManyFailures } problem => new Problem(ErrorCode.Unauthenticated, problem.Detail ?? problem.Code, null),
         { FailedGuard: null or { Index: >= 0 } } problem when WireNames.ParseErrorCode(problem.Code) is { } code =>
-            new Problem(code, problem.Detail ?? problem.Code, problem.FailedGuard?.Index, problem.Count),
+            new Problem(code, problem.Detail ?? problem.Code, problem.FailedGuard?.Index, problem.Count)
+            {
+                Refusal = CollectionJson.ToRefusal(problem.Refusal),
+            },
         _ => null,
     };
 }

@@ -6,6 +6,7 @@ using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Http.Requests;
 using OrleansStore.Client.Retries;
 using OrleansStore.Contract;
+using OrleansStore.Contract.Collections;
 
 namespace OrleansStore.Client.Http.Batches;
 
@@ -125,7 +126,8 @@ internal sealed class PutManyCall(PutBatch batch, WriteTicket ticket) : StoreCal
         var code = WireNames.ParseErrorCode(entry.Code)!.Value;
         var isTransient = code is ErrorCode.Unavailable or ErrorCode.AccessStale or ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull
             or ErrorCode.OutcomeUnknown;
-        _failures[index] = (new StoreException(code, entry.Detail ?? entry.Code!, isTransient), entry.Skipped);
+        var error = new StoreException(code, entry.Detail ?? entry.Code!, isTransient) { Refusal = CollectionJson.ToRefusal(entry.Refusal) };
+        _failures[index] = (error, entry.Skipped);
     }
 
     /// <param name="error">The error of the put's last attempt.</param>

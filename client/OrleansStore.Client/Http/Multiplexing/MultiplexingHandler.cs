@@ -18,7 +18,7 @@ internal sealed class MultiplexingHandler(StoreClientOptions options, TimeProvid
 
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        // Only the calls for one key and transactions ask for hints, besides the liveness probe.
+        // Only the calls for one key, transactions and queries ask for hints, besides the liveness probe.
         var address = request.RequestUri!.OriginalString;
         var pathStart = address.IndexOf('/', "https://".Length);
         return request.Headers.NonValidated.Contains(HintHeaders.Request) && address.AsSpan(pathStart).StartsWith("/v1/", StringComparison.Ordinal)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using OrleansStore.Contract;
+using OrleansStore.Contract.Collections;
 
 namespace OrleansStore.Client.Http.Requests;
 
@@ -50,6 +51,7 @@ internal static class RecordCalls
         {
             DurableCopies = answer.Durability ?? 0,
             Operations = [.. answer.Operations ?? []],
+            Refusal = CollectionJson.ToRefusal(answer.Refusal),
         };
 
     private static WriteStatus StatusOf(string? code) => WireNames.ParseErrorCode(code) switch
@@ -63,6 +65,8 @@ internal static class RecordCalls
         ErrorCode.RangeTooLarge => WriteStatus.RangeTooLarge,
         ErrorCode.OutOfRange => WriteStatus.OutOfRange,
         ErrorCode.NotANumber => WriteStatus.NotANumber,
+        ErrorCode.DuplicateValue => WriteStatus.DuplicateValue,
+        ErrorCode.InvalidDocument => WriteStatus.InvalidDocument,
         _ => throw new FormatException($"The response rejects the write with '{code}', which this release does not know."),
     };
 }

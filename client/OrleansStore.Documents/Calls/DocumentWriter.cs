@@ -1,0 +1,110 @@
+using System.Collections.Immutable;
+using OrleansStore.Client;
+using OrleansStore.Documents.Records;
+
+namespace OrleansStore.Documents.Calls;
+
+/// <summary>The puts and deletes of a collection outside transactions. A single one is one request. Safe for concurrent use.</summary>
+internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCodec<T> codec)
+{
+    private const int MaxAttempts = 30;
+    private const int MaxLostWrites = 3;
+    private const int MaxConcurrentWrites = 32;
+
+    /// <summary>Runs a function for each input, several at a time.</summary>
+    public static Task ForEachAsync<TInput>(IEnumerable<TInput> inputs, Func<TInput, CancellationToken, ValueTask> run, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(inputs, new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentWrites, CancellationToken = cancellationToken }, run);
+
+    public Operation PutOf(string id, T document, TimeSpan? timeToLive, KnownSchema schema) => Operation.Put(
+        collection.Keys.Document(id), codec.Write(document, schema), codec.ContentType, timeToLive is { } time ? Expiry.After(time) : Expiry.Never);
+
+    public async ValueTask<Revision> PutAsync(string id, T document, WriteCondition condition, TimeSpan? timeToLive, CancellationToken cancellationToken) =>
+        (await WriteAsync(id, schema => PutOf(id, document, timeToLive, schema), condition, cancellationToken).ConfigureAwait(false)).Revision;
+
+    public async ValueTask<bool> DeleteAsync(string id, WriteCondition condition, CancellationToken cancellationToken) =>
+        (await WriteAsync(id, _ => Operation.Delete(collection.Keys.Document(id)), condition, cancellationToken).ConfigureAwait(false)).HasChanged;
+
+    public async ValueTask<ImmutableArray<Revision>> PutManyAsync(
+        IEnumerable<KeyValuePair<string, T>> documents, TimeSpan? timeToLive, CancellationToken cancellationToken)
+    {
+        // A batch has no guards, so the schema is checked before it.
+        var all = documents.Take(PutManyExtensions.MaxPuts + 1).ToList();
+        var schema = await collection.DeclareAsync(prefersNearby: false, cancellationToken).ConfigureAwait(false);
+        var puts = all.ConvertAll(each => PutOf(each.Key, each.Value, timeToLive, schema));
+        var results = await collection.Store.TryPutManyAsync(puts, options: null, cancellationToken).ConfigureAwait(false);
+        var named = results.Select((result, i) =>
+            (result.Error is { } error && collection.Explain(error) is UniqueIndexException unique ? new PutResult(unique) : result)
+                .WithKey(StoreKey.FromText(all[i].Key)));
+        return [.. PutManyException.OutcomesOf([.. named]).Select(static outcome => outcome.ThrowIfNotApplied().Revision)];
+    }
+
+    public async ValueTask<int> DeleteManyAsync(IEnumerable<string> ids, CancellationToken cancellationToken)
+    {
+        var (all, deleted) = (ids.Take(PutManyExtensions.MaxPuts + 1).ToList(), 0);
+        if (all.Count > PutManyExtensions.MaxPuts)
+        {
+            throw new ArgumentException($"One call deletes at most {PutManyExtensions.MaxPuts} documents.", nameof(ids));
+        }
+
+        // An invalid id must stop the call before it deletes anything.
+        all.ForEach(id => collection.Keys.Document(id));
+        await ForEachAsync(
+            all, async (id, stop) =>
+            {
+                var existed = await DeleteAsync(id, default, stop).ConfigureAwait(false);
+                Interlocked.Add(ref deleted, existed ? 1 : 0);
+            },
+            cancellationToken).ConfigureAwait(false);
+        return deleted;
+    }
+
+    private async ValueTask<WriteOutcome.Applied> WriteAsync(
+        string id, Func<KnownSchema, Operation> create, WriteCondition condition, CancellationToken cancellationToken)
+    {
+        for (var (attempt, lost) = (0, 0); attempt < MaxAttempts && lost < MaxLostWrites; attempt++)
+        {
+            var schema = collection.Schema;
+            var write = create(schema);
+            var (conditions, isPut) = (condition.ToGuards(write.Key), write.Kind == OperationKind.Put);
+            var transaction = new Transaction(isPut ? [schema.GuardFor(write.Key), .. conditions] : conditions, [write], StoreLimits.MaxValueBytes);
+            switch (await CommitAsync(transaction, cancellationToken).ConfigureAwait(false))
+            {
+                case WriteOutcome.Applied applied:
+                    return applied;
+                case WriteOutcome.PreconditionFailed failed when !isPut || failed.FailedGuard > 0:
+                    throw collection.ConditionFailed(id);
+                case WriteOutcome.PreconditionFailed:
+                    await (attempt == 0 ? Task.CompletedTask : collection.PauseAsync(attempt - 1, cancellationToken)).ConfigureAwait(false);
+                    await collection.RefreshAsync(schema, cancellationToken).ConfigureAwait(false);
+                    break;
+                default:
+                    lost++;
+                    break;
+            }
+        }
+
+        throw new StoreException(
+            ErrorCode.Unavailable, $"The store did not accept the document '{id}' of '{collection.Keys.Name}' in time. Nothing was written.",
+            isTransient: true);
+    }
+
+    /// <returns>Null if the write got no response, has changed nothing and never will.</returns>
+    private async ValueTask<WriteOutcome?> CommitAsync(Transaction transaction, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await collection.Store.CommitAsync(transaction, options: null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            var key = transaction.Operations[0].Key;
+            return await unknown.WithKey(key).SettleAsync(collection.Store, key, new(), cancellationToken).ConfigureAwait(false) is { } result
+                ? new WriteOutcome.Applied(unknown.RequestId, result.Revision, result.DurableCopies, result.Operations)
+                : null;
+        }
+        catch (StoreException refusal) when (collection.Explain(refusal) is { } explained)
+        {
+            throw explained;
+        }
+    }
+}

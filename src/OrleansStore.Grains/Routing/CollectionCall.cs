@@ -1,0 +1,46 @@
+using System.Text.Json;
+using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Requests;
+using OrleansStore.Grains.Files;
+using OrleansStore.Service;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests.Collections;
+using RequestContext = OrleansStore.Service.RequestContext;
+
+namespace OrleansStore.Grains.Routing;
+
+/// <summary>Translates one message about collections into a request to this silo's pipeline.</summary>
+/// <param name="enterAsync">Authenticates the caller for an operation, and opens the keyspace.</param>
+internal sealed class CollectionCall(Func<string, ValueTask<(IStoreService Store, RequestContext Context)>> enterAsync)
+{
+    /// <summary>Returns the <see cref="RouterAnswer{T}"/> of the message's result type; null if the message is not about collections.</summary>
+    public async ValueTask<object?> TranslateAsync(object message) => message switch
+    {
+        QueryIndex query => await AnswerAsync(() => new QueryIndexRequest(query.Name, query.ToQuery()), IndexPageMessage.Of),
+        ChangeCollection change => await AnswerAsync(
+            () => new CollectionRequest(change.Name, change.ToChange()) { PrefersNearby = change.PrefersNearby }, CollectionMessage.Of),
+        ListCollections list => await AnswerAsync(() => new ListCollectionsRequest(list.Prefix, list.Start, list.Limit), CollectionsMessage.Of),
+        VerifyIndex verify => await AnswerAsync(() => new VerifyIndexRequest(verify.Name, verify.Index, verify.Cursor), DifferencesMessage.Of),
+        _ => null,
+    };
+
+    private async ValueTask<RouterAnswer<T>> AnswerAsync<TReply, T>(Func<StoreRequest<TReply>> create, Func<TReply, T> translate)
+        where T : class
+    {
+        try
+        {
+            var request = create();
+            var (store, context) = await enterAsync(request.OperationName ?? "collection");
+            return new RouterAnswer<T> { Result = translate(await store.ExecuteAsync(request, context, CancellationToken.None)) };
+        }
+        catch (JsonException)
+        {
+            return new RouterAnswer<T> { Refusal = ErrorCode.BadRequest, Detail = "A value or definition in the request is not JSON." };
+        }
+        catch (StoreException failure)
+        {
+            // A build can take much longer than the retries of a call.
+            return failure.Code == ErrorCode.IndexNotReady ? new() { Refusal = failure.Code, Detail = failure.Message } : FileAnswers.Of<T>(failure);
+        }
+    }
+}
