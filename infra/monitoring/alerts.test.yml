@@ -550,3 +550,25 @@ tests:
             exp_annotations:
               summary: "dc1 keeps refusing requests because of overload or a quota."
               runbook: infra/docs/operate/runbook.md#orleansstorecallerthrottled
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_indexes_troubled{datacenter="dc1",keyspace="shop",state="failed"}', values: 0x9 1x30}
+      - {series: 'orleansstore_indexes_troubled{datacenter="dc1",keyspace="shop",state="stalled"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreIndexFailed, eval_time: 12m}
+      - {alertname: OrleansStoreIndexStalled, eval_time: 20m}
+      - alertname: OrleansStoreIndexFailed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, keyspace: shop, state: failed, severity: warning}
+            exp_annotations:
+              summary: "An index in the keyspace shop could not be built."
+              runbook: infra/docs/operate/runbook.md#orleansstoreindexfailed
+      - alertname: OrleansStoreIndexStalled
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, keyspace: shop, state: stalled, severity: warning}
+            exp_annotations:
+              summary: "The work on an index in the keyspace shop is not making progress."
+              runbook: infra/docs/operate/runbook.md#orleansstoreindexstalled

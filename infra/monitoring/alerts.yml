@@ -240,6 +240,22 @@ groups:
           summary: "{{ $labels.datacenter }} is running out of inodes."
           runbook: infra/docs/operate/runbook.md#orleansstoreinodeslow
 
+      - alert: OrleansStoreIndexFailed
+        expr: orleansstore_indexes_troubled{state="failed"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An index in the keyspace {{ $labels.keyspace }} could not be built."
+          runbook: infra/docs/operate/runbook.md#orleansstoreindexfailed
+
+      - alert: OrleansStoreIndexStalled
+        expr: orleansstore_indexes_troubled{state="stalled"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The work on an index in the keyspace {{ $labels.keyspace }} is not making progress."
+          runbook: infra/docs/operate/runbook.md#orleansstoreindexstalled
+
       - alert: OrleansStoreFilesDegraded
         expr: orleansstore_datacenter_reasons{code="files-degraded"} > 0
         for: 15m

@@ -13,6 +13,7 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Routing;
 using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
@@ -46,6 +47,9 @@ internal sealed class DatacenterStatus(
 
     /// <summary>The backups of this process. It is set together with <see cref="Files"/>.</summary>
     public BackupService? Backups { get; set; }
+
+    /// <summary>The collections that need an operator. It is set together with <see cref="Files"/>.</summary>
+    public IndexTroubles? Indexes { get; set; }
 
     public ISplitControl? Splits { get; set; }
 
@@ -114,6 +118,7 @@ internal sealed class DatacenterStatus(
                     $"Backups to {string.Join(", ", targets)} fail here. Run `ostore backup list` with this address in --endpoints to see the error.");
             }
 
+            readiness = Indexes?.AddTo(readiness) ?? readiness;
             readiness = access.AddTo(Files?.AddTo(readiness) ?? readiness);
             readiness = Protection?.AddTo(readiness) ?? readiness;
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;

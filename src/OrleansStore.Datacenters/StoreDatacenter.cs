@@ -111,6 +111,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _router.DefaultKeyspace.Environment.Files = Files.Runtime;
         _router.DefaultKeyspace.Environment.KnowsBuckets = !(Files.StartedEmpty && topology.DefaultGrows);
         Backups = new DatacenterBackups(options, environment, _router.DefaultKeyspace, _silo, Files.Runtime.EntriesPerJob / 2);
+        status.Indexes = _router.DefaultKeyspace.Environment.Indexes;
         status.Backups = Backups.Service;
         status.Protection = new DatacenterProtection(options, environment, _encryption, _silo, Files);
         status.Protection.Start();

@@ -126,6 +126,12 @@ public static class ReadinessCodes
     /// <summary>Warns. Some blocks of files have no intact copy.</summary>
     public const string FilesDamaged = "files-damaged";
 
+    /// <summary>Warns. An index could not be built, because documents do not fit it.</summary>
+    public const string IndexFailed = "index-failed";
+
+    /// <summary>Warns. The build or drop of an index is not making progress.</summary>
+    public const string IndexStalled = "index-stalled";
+
     /// <summary>Warns. Disk operations are overdue.</summary>
     public const string StorageSlow = "storage-slow";
 

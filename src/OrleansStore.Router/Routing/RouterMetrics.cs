@@ -67,8 +67,7 @@ internal sealed class RouterMetrics : IDisposable
             "Reasons why the datacenter is not ready, and warnings, by code.");
         _meter.CreateObservableGauge(
             "orleansstore.indexes.troubled",
-            () => indexes.ListTroubles().CountBy(static trouble => (trouble.Keyspace, State: trouble.Stall is null ? "failed" : "stalled")).Select(group =>
-                new Measurement<int>(group.Value, _datacenter, new("keyspace", group.Key.Keyspace), new("state", group.Key.State))),
+            () => indexes.Count().Select(each => new Measurement<int>(each.Count, _datacenter, new("keyspace", each.Keyspace), new("state", each.State))),
             "{collection}",
             "Collections with an index that has failed, or whose work has stalled, by keyspace and state.");
     }

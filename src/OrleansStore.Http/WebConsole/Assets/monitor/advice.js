@@ -28,6 +28,8 @@ export const ADVICE = new Map(Object.entries({
   'disk-unavailable': ['warning', 'A disk cannot be used', 'Mount or repair its volume. If it is gone for good, declare it lost.'],
   'inodes-low': ['warning', 'Inodes are running out', 'Each file above the inline size takes one. Delete files or add a disk.'],
   'files-degraded': ['warning', 'Files lack copies', 'The store repairs them when it has somewhere to put the copies. Look for a disk that is away or full.'],
+  'index-failed': ['warning', 'An index could not be built', '`ostore index show` names the documents. Correct them, and run `ostore index rebuild`.'],
+  'index-stalled': ['warning', 'The work on an index has stalled', '`ostore index show` names the cause. The work continues once that is removed.'],
   'encryption-stalled': ['warning', 'Encryption has stalled', 'Check the master key, and run `ostore encryption status`.'],
   'worker-failing': ['warning', 'Background work fails', 'The page Datacenters shows the error. Report it with the stack trace from the log.'],
   'payloads-dropped': ['warning', 'Messages of another silo are dropped', 'This is a bug. Report it with the error from the log.'],
