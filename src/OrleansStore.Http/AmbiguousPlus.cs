@@ -16,7 +16,7 @@ internal sealed class AmbiguousPlus(Exchange exchange)
     {
         "scan" or "count" => [Prefix, "start", "end"],
         "watch" => ["key", Prefix, "start", "end"],
-        "deleteKeys" or "listFiles" or "deleteFiles" or "listUploads" or "listLocks" => [Prefix],
+        "deleteKeys" or "listFiles" or "deleteFiles" or "listUploads" or "listLocks" or "listCollections" => [Prefix],
         "changeFile" => ["move-from", "copy-from"],
         _ => [],
     };

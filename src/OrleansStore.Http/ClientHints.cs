@@ -21,9 +21,14 @@ internal static class ClientHints
             headers[HintHeaders.Leader] = string.Create(CultureInfo.InvariantCulture, $"{leader.Value} {route.PositionOf(bucket)} {count}");
         }
 
-        if (exchange.MayMultiplex)
+        OfferMultiplexing(exchange);
+    }
+
+    public static void OfferMultiplexing(Exchange exchange)
+    {
+        if (AreWanted(exchange) && exchange.MayMultiplex)
         {
-            headers[HintHeaders.Multiplex] = Frame.Protocol;
+            exchange.Response.Headers[HintHeaders.Multiplex] = Frame.Protocol;
         }
     }
 

@@ -18,9 +18,15 @@ internal static class ExchangeRequests
     /// <param name="exchange">The request.</param>
     /// <param name="maxBytes">The longest body allowed.</param>
     /// <param name="hasIdentity">Whether the request may have an id, which is then read into <see cref="Exchange.Identity"/>.</param>
-    public static async ValueTask<byte[]> ReadBodyAsync(this Exchange exchange, int maxBytes, bool hasIdentity = false)
+    public static ValueTask<byte[]> ReadBodyAsync(this Exchange exchange, int maxBytes, bool hasIdentity = false)
     {
         exchange.ReadQuery();
+        return exchange.ReadContentAsync(maxBytes, hasIdentity);
+    }
+
+    /// <summary>Like <see cref="ReadBodyAsync"/>, for a request whose query was read already.</summary>
+    public static async ValueTask<byte[]> ReadContentAsync(this Exchange exchange, int maxBytes, bool hasIdentity = false)
+    {
         ProblemException.ThrowIfAny(RequestHeaders.RefuseEncodings(exchange) ?? (hasIdentity ? RequestHeaders.ReadIdentity(exchange) : null));
         var body = await BodyReader.ReadAsync(exchange, maxBytes);
         return body.Problem is null ? body.Bytes : throw new ProblemException(body.Problem);

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using OrleansStore.Contract;
 using OrleansStore.Http.Administration;
 using OrleansStore.Http.Batches;
+using OrleansStore.Http.Collections;
 using OrleansStore.Http.Deletions;
 using OrleansStore.Http.Keyspaces;
 using OrleansStore.Http.KeyValue;
@@ -32,6 +33,7 @@ internal static class StoreRoutes
         BatchRoutes.Map(data with { Tag = "keys" });
         FileRoutes.Map(data with { Tag = "files" });
         MapTransactions(data with { Tag = "transactions" });
+        CollectionRoutes.Map(data with { Tag = "collections" });
         MapLocks(data with { Tag = "locks" });
         MapLeases(data with { Tag = "leases" });
         ServiceRoutes.Map(api with { Tag = "services" }, stopping);
@@ -56,14 +58,15 @@ internal static class StoreRoutes
             .Returns(304, "The caller already has this revision.").Fails(NotFound);
         api.Put("/v1/kv/{**key}", "putKey", WriteHandler.PutAsync, "Creates or replaces a record.")
             .With([Key, TimeToLive, AttachedLease, HeldLocks, .. Preconditions, .. Idempotency, Prefer, ETag, BucketHeader, PositionHeader])
-            .Body(json: null, isRequired: false).Returns<PutAnswer>(200, "Replaced.").Returns<PutAnswer>(201, "Created.").Fails(QuotaExceeded);
+            .Body(json: null, isRequired: false).Returns<PutAnswer>(200, "Replaced.").Returns<PutAnswer>(201, "Created.")
+            .Fails(QuotaExceeded, DuplicateValue, InvalidDocument);
         api.Map([HttpMethods.Patch], "/v1/kv/{**key}", "incrementKey", IncrementHandler.HandleAsync, "Adds to the decimal number in a record.")
             .WithDescription("A missing record counts as 0. The record keeps its content type.")
             .With(Key, Number("increment", "The amount to add.") with { IsRequired = true })
             .With(Number("min", "The lowest result allowed."), Number("max", "The highest result allowed."))
             .With(TimeToLive with { Description = "The time to live of the record if the increment creates it. An existing record keeps its expiry." })
             .With([HeldLocks, .. Preconditions, .. Idempotency, Prefer, ETag, BucketHeader, PositionHeader])
-            .Returns<IncrementAnswer>().Fails(NotANumber, OutOfRange, QuotaExceeded);
+            .Returns<IncrementAnswer>().Fails(NotANumber, OutOfRange, QuotaExceeded, InvalidDocument);
         api.Delete("/v1/kv/{**key}", "deleteKey", WriteHandler.DeleteAsync, "Deletes a record.")
             .With([Key, HeldLocks, .. Preconditions, .. Idempotency, Prefer, BucketHeader, PositionHeader]).Returns(204, "Deleted.").Fails(NotFound);
         api.Get("/v1/kv", "scan", ScanHandler.HandleAsync, "Lists keys in order, over all buckets.")
@@ -110,7 +113,7 @@ internal static class StoreRoutes
         api.Post("/v1/txn", "transact", TransactionHandler.HandleAsync, "Runs an atomic transaction over any keys and files.")
             .With([.. Idempotency, Prefer, BucketHeader, PositionHeader]).Body(typeof(TransactionBody)).Returns<TransactionAnswer>()
             .Fails(PreconditionFailed, LockLost, LeaseEnded, LeaseLimit, NotANumber, OutOfRange, QuotaExceeded, KeyspaceNotFound, KeyspaceDeleting)
-            .Fails(NotFound, UploadNotFound, FileChanged, CrossBucket, RangeTooLarge);
+            .Fails(NotFound, UploadNotFound, FileChanged, CrossBucket, RangeTooLarge, DuplicateValue, InvalidDocument);
         api.Post("/v1/outcomes", "getOutcome", OutcomeHandler.HandleAsync, "Finds out whether a write took effect.")
             .WithDescription("If the store does not know the request id, it records that the write never happened and refuses a delayed attempt.")
             .With(BucketHeader, PositionHeader).Body(typeof(OutcomeQueryBody)).Returns<OutcomeAnswer>().Fails(OutcomeUnknown);

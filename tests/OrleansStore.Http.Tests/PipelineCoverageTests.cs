@@ -34,6 +34,8 @@ public sealed class PipelineCoverageTests
         ["splitKeyspace"] = [("/v1/split?buckets=8", null)],
         ["transact"] = [("/v1/txn", """{"then":[{"delete":{"key":"a"}}]}"""), ("/v1/txn", """{"guards":[{"key":"z","exists":true}]}""")],
         ["getOutcome"] = [("/v1/outcomes", """{"key":"a","requestId":"k:1"}""")],
+        ["queryIndex"] = [("/v1/collections/c/query", """{"index":"i"}""")],
+        ["putIndex"] = [("/v1/collections/c/indexes/i", """{"members":[{"path":["a"],"kind":"text"}]}""")],
         ["changeFile"] = [("/v1/files/a?append=true", "1"), ("/v1/files/a?move-from=b", null), ("/v1/files/a?copy-from=b", null)],
         ["deleteFiles"] = [("/v1/files?prefix=a", null)],
         ["beginUpload"] = [("/v1/uploads", """{"path":"a"}""")],

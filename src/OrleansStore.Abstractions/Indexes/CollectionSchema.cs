@@ -84,9 +84,11 @@ internal sealed record CollectionSchema(ImmutableArray<IndexDefinition> Indexes,
         isTransient: phase == IndexPhase.Building);
 
     /// <exception cref="StoreException"><see cref="ErrorCode.NotFound"/>: there is no such index.</exception>
-    public IndexDefinition Require(string collection, string index) => Find(index) ?? throw new StoreException(
+    public IndexDefinition Require(string collection, string index) => Find(index) ?? throw NoSuchIndex(collection, Indexes);
+
+    public static StoreException NoSuchIndex(string collection, IEnumerable<IndexDefinition> indexes) => new(
         ErrorCode.NotFound,
-        $"The collection '{collection}' has no such index. Its indexes are: {string.Join(", ", Indexes.Select(static each => each.Name))}.");
+        $"The collection '{collection}' has no such index. Its indexes are: {string.Join(", ", indexes.Select(static each => each.Name))}.");
 
     /// <summary>Returns the record in format 2.</summary>
     public byte[] Encode() => IndexJson.Encode(writer =>

@@ -51,6 +51,10 @@ internal sealed record CollectionStatus(string Name, ulong Version, int MinVersi
 
     /// <summary>Why the work on the indexes is not making progress; null if it is, or if there is none.</summary>
     public string? Stall { get; init; }
+
+    /// <exception cref="StoreException"><see cref="ErrorCode.NotFound"/>: there is no such index.</exception>
+    public IndexInfo Require(string index) => Indexes.FirstOrDefault(each => each.Definition.Name == index)
+        ?? throw CollectionSchema.NoSuchIndex(Name, Indexes.Select(static each => each.Definition));
 }
 
 /// <summary>A page of collections in the order of their names.</summary>

@@ -33,6 +33,9 @@ internal sealed class ConsulException(int status, string message) : Exception(me
         var type when type == ProblemTypes.Throttled => Failed($"rate limit exceeded: {problem.Detail}"),
         var type when type == ProblemTypes.Unavailable => Failed($"No cluster leader: {problem.Detail}"),
         var type when type == ProblemTypes.OutcomeUnknown => Failed("The request timed out. It may or may not have taken effect."),
+
+        // A retry would be refused again.
+        var type when type == ProblemTypes.DuplicateValue || type == ProblemTypes.InvalidDocument => BadRequest(problem.Detail),
         { Status: StatusCodes.Status413PayloadTooLarge } => new(StatusCodes.Status413PayloadTooLarge, problem.Detail),
         { Status: StatusCodes.Status400BadRequest or StatusCodes.Status414UriTooLong } => BadRequest(problem.Detail),
 

@@ -60,7 +60,7 @@ internal sealed record CollectionAnswer(
 
 /// <summary>A page of collections in the order of their names.</summary>
 /// <param name="Items">The collections.</param>
-/// <param name="Next">The <c>start</c> of the next page, as plain text; null on the last page.</param>
+/// <param name="Next">The cursor of the next page, which is the name of a collection; null on the last page.</param>
 internal sealed record CollectionsAnswer(IReadOnlyList<CollectionAnswer> Items, string? Next);
 
 /// <summary>One page of the comparison of an index with the documents.</summary>

@@ -6,7 +6,7 @@ namespace OrleansStore.Contract.Collections;
 /// <remarks>
 /// A name is one segment of the path, so its slashes are written as <c>%2F</c>. <see cref="CollectionJson"/> and <see cref="QueryJson"/> convert the bodies.
 /// <code>
-/// GET    /v1/collections?prefix=&amp;start=&amp;limit=                                  → CollectionPage
+/// GET    /v1/collections?prefix=&amp;cursor=&amp;limit=                                 → CollectionPage
 /// GET    /v1/collections/{name}?nearby=true                                     → CollectionStatus
 /// PUT    /v1/collections/{name}?nearby=true                   CollectionChange  → CollectionStatus
 /// POST   /v1/collections/{name}/query                         IndexQuery        → IndexPage; also on a multiplexed connection
@@ -27,7 +27,7 @@ internal static class CollectionPaths
     public const int MaxBodyBytes = 256 * 1024;
 
     public static string List(string prefix, string? start, int limit) =>
-        FormattableString.Invariant($"{Root}?prefix={Escape(prefix)}&limit={limit}{(start is null ? "" : $"&start={Escape(start)}")}");
+        FormattableString.Invariant($"{Root}?prefix={Escape(prefix)}&limit={limit}{(start is null ? "" : $"&cursor={Escape(start)}")}");
 
     public static string Collection(string name, bool prefersNearby = false) => $"{Root}/{Escape(name)}{(prefersNearby ? "?nearby=true" : "")}";
 

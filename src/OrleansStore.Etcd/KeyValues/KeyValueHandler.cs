@@ -79,7 +79,7 @@ internal static class KeyValueHandler
         var result = (await call.ExecuteAsync(new OrderedRequest(transaction))).Result;
         OwnWrites.Of(call).Add(result.Revision);
         BudgetedReads.Hold(call.Exchange, transaction, result);
-        return result.Ordered is null ? throw EtcdErrors.Of(result.Status) : result;
+        return result.Ordered is null ? throw EtcdErrors.Of(result) : result;
     }
 
     private static bool IsTooLarge(WriteResult result) =>

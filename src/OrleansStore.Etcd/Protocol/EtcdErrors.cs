@@ -1,4 +1,5 @@
 using Grpc.Core;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Etcd.Protocol;
 
@@ -64,6 +65,14 @@ internal static class EtcdErrors
     };
 
     /// <summary>Returns the error for a write that was not applied, or may not have been.</summary>
+    public static RpcException Of(WriteResult result) => result.Status switch
+    {
+        WriteStatus.DuplicateValue => Of(StatusCode.AlreadyExists, IndexRefusal.Describe(result)),
+        WriteStatus.InvalidDocument => Invalid(IndexRefusal.Describe(result)),
+        _ => Of(result.Status),
+    };
+
+    /// <inheritdoc cref="Of(WriteResult)"/>
     public static RpcException Of(WriteStatus status) => status switch
     {
         WriteStatus.Unavailable or WriteStatus.NotLeader or WriteStatus.NeverApplied or WriteStatus.KeyspaceDeleting => NoLeader(),

@@ -106,7 +106,7 @@ internal sealed class PutManyHandler(Exchange exchange, PutBatch batch)
         {
             _results[indexes[i]] = problem is null
                 ? new PutResultEntry(reply.Result.Operations[i], reply.Result.Revision, reply.Result.DurableCopies)
-                : ResultOf(problem, id, isAtFault: indexes.Length == 1 || failedPut == i);
+                : ResultOf(problem, id, isAtFault: indexes.Length == 1 || failedPut == i || problem.Refusal?.Key == batch.Puts[indexes[i]].Key);
         }
     }
 
@@ -136,10 +136,11 @@ internal sealed class PutManyHandler(Exchange exchange, PutBatch batch)
     {
         var type = problem.Type;
         var isOfOnePut = type == ProblemTypes.PreconditionFailed || type == ProblemTypes.Forbidden || type == ProblemTypes.LeaseEnded
-            || type == ProblemTypes.LeaseLimit;
+            || type == ProblemTypes.LeaseLimit || type == ProblemTypes.DuplicateValue || type == ProblemTypes.InvalidDocument;
         return isOfOnePut && !isAtFault
             ? new PutResultEntry(Code: type.Code, Skipped: true)
             : new PutResultEntry(
-                Code: type.Code, Detail: problem.Detail, RequestId: type == ProblemTypes.OutcomeUnknown && id != RequestId.None ? id.ToString() : null);
+                Code: type.Code, Detail: problem.Detail, RequestId: type == ProblemTypes.OutcomeUnknown && id != RequestId.None ? id.ToString() : null,
+                Refusal: problem.Refusal);
     }
 }

@@ -6,6 +6,12 @@ internal sealed class AnswerLease(AnswerBudget budget, IOverflowUser? user = nul
     /// <summary>A response of this size is not counted, because it fits into the server's output buffer.</summary>
     public const int FreeBytes = PacedOutput.PieceBytes;
 
+    /// <summary>A page is refused instead of being made shorter than this.</summary>
+    public const int LeastPageBytes = 64 * 1024;
+
+    // While the store assembles a page, it holds up to about three times the page size: the replies of the buckets and the selected records.
+    private const int GatheringFactor = 3;
+
     private long _held;
     private IDisposable? _overflow;
 
@@ -14,6 +20,22 @@ internal sealed class AnswerLease(AnswerBudget budget, IOverflowUser? user = nul
     {
         Release();
         return (_overflow = user?.TryTake(budget.Overflow, bytes)) is not null;
+    }
+
+    /// <summary>Reserves the memory for assembling a page, and returns the size that the page may have.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: there is too little memory.</exception>
+    public int ReservePage(int mostBytes)
+    {
+        Release();
+        return TakePage(mostBytes, out _held);
+    }
+
+    /// <summary>As <see cref="ReservePage"/>, but the caller returns <paramref name="taken"/> to the budget.</summary>
+    public int TakePage(int mostBytes, out long taken)
+    {
+        var least = GatheringFactor * Math.Min(LeastPageBytes, mostBytes);
+        taken = budget.Take(least, GatheringFactor * mostBytes);
+        return taken > 0 || TryReserveOverflow(least) ? (int)(Math.Max(taken, least) / GatheringFactor) : throw AnswerBudget.Throttled();
     }
 
     /// <summary>Reserves memory that the request can do without, if the budget is nearly unused.</summary>

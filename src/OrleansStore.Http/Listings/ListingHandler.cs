@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Globalization;
 using OrleansStore.Contract;
 using OrleansStore.Http.Leases;
 using OrleansStore.Http.Locks;
@@ -13,12 +12,10 @@ namespace OrleansStore.Http.Listings;
 /// <summary>Lists the locks or the leases of a keyspace, one page at a time. Listing renews none of them. An empty parameter counts as not given.</summary>
 internal static class ListingHandler
 {
-    private const int DefaultLimit = 100;
-
     public static async Task ListLocksAsync(Exchange exchange)
     {
         var query = exchange.ReadQuery("limit", "cursor", Route.PrefixParameter);
-        var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], ListLocksRequest.IsPosition));
+        var (limit, position) = (query.Limit(0), ReadCursor(query[1], ListLocksRequest.IsPosition));
         ProblemException.ThrowIfAny(KeyText.TryReadBytes(query[2], Route.PrefixParameter, StoreLimits.MaxLockNameBytes, out var prefix));
         var page = await exchange.ExecuteAsync(new ListLocksRequest(prefix, position, limit, exchange.Facade.Time), isWrite: false);
         await AnswerAsync(exchange, page, HeldLockHandler.ToAnswer);
@@ -27,7 +24,7 @@ internal static class ListingHandler
     public static async Task ListLeasesAsync(Exchange exchange)
     {
         var query = exchange.ReadQuery("limit", "cursor");
-        var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], ListLeasesRequest.IsPosition));
+        var (limit, position) = (query.Limit(0), ReadCursor(query[1], ListLeasesRequest.IsPosition));
         var page = await exchange.ExecuteAsync(new ListLeasesRequest(position, limit), isWrite: false);
         await AnswerAsync(exchange, page, static lease => new LeaseAnswer(lease.Id, LeaseHandler.Shown(lease.TimeToLive)));
     }
@@ -35,11 +32,6 @@ internal static class ListingHandler
     private static Task AnswerAsync<T, TAnswer>(Exchange exchange, CoordinationPage<T> page, Func<T, TAnswer> toAnswer) => page.Status == ReadStatus.Found
         ? Reply.JsonAsync(exchange, new PageAnswer<TAnswer>([.. page.Items.Select(toAnswer)], page.Next is { } next ? Base64Url.EncodeToString(next) : null))
         : Reply.ProblemAsync(exchange, ProblemDetails.Of(page.Status, page.RetryAfter));
-
-    private static int ReadLimit(string? text) =>
-        string.IsNullOrEmpty(text) ? DefaultLimit
-        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit is >= 1 and <= ScanRequest.MaxLimit ? limit
-        : throw ProblemException.BadRequest($"limit must be a whole number from 1 to {ScanRequest.MaxLimit}.");
 
     /// <summary>Returns the position at which the page starts; empty for the first page.</summary>
     private static byte[] ReadCursor(string? text, Predicate<byte[]> isPosition)

@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using OrleansStore.Contract.Multiplexing;
+using OrleansStore.Http.Collections;
 using OrleansStore.Http.KeyValue;
 using OrleansStore.Http.Targets;
 
@@ -40,8 +41,12 @@ internal sealed class FrameRequest : HttpRequestFeature, IRequestBodyPipeFeature
     /// <summary>The size of its frame's payload.</summary>
     public int Bytes { get; }
 
-    /// <summary>Whether the request is for one key or is a transaction. Other requests may stream or wait for long, so they need plain HTTP.</summary>
-    public bool IsCarried => RequestTarget.Parse(RawTarget) is var target && (KeyRequest.NamesOneKey(target, Method) || target.Path is "/v1/txn");
+    /// <summary>Whether the request is for one key, a transaction or a query. Others may stream or wait for long, so they need plain HTTP.</summary>
+    public bool IsCarried => RequestTarget.Parse(RawTarget) is var target
+        && (KeyRequest.NamesOneKey(target, Method) || target.Path is "/v1/txn" || CollectionTarget.IsQuery(target));
+
+    /// <summary>Whether the request changes nothing.</summary>
+    public bool IsRead => HttpMethods.IsGet(Method) || (HttpMethods.IsPost(Method) && CollectionTarget.IsQuery(RequestTarget.Parse(RawTarget)));
 
     public PipeReader Reader { get; }
 

@@ -143,7 +143,7 @@ internal sealed partial class ServerConnection : IDisposable
             if (!request.RequestAborted.IsCancellationRequested)
             {
                 await response.FlushAsync(request.RequestAborted);
-                await _output.SendAsync(request.Id, response, HttpMethods.IsGet(request.Method), isAlone: !isFollowed && _requests.Count == 1);
+                await _output.SendAsync(request.Id, response, request.IsRead, isAlone: !isFollowed && _requests.Count == 1);
             }
         }
         catch (Exception e)

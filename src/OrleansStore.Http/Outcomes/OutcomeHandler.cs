@@ -1,4 +1,5 @@
 using OrleansStore.Contract;
+using OrleansStore.Contract.Collections;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Service.Requests;
@@ -22,7 +23,8 @@ internal static class OutcomeHandler
         await (ProblemTypes.Of(outcome.Status) is null
             ? Reply.JsonAsync(exchange, new OutcomeAnswer(
                 NameOf(outcome.Status), query.Key, write?.Revision, bucket.Packed, write?.DurableCopies, exchange.RequestId, write?.Operations,
-                write is null ? null : ProblemTypes.Of(write.Status)?.Code, write is { Succeeded: false } ? false : null))
+                write is null ? null : ProblemTypes.Of(write.Status)?.Code, write is { Succeeded: false } ? false : null,
+                CollectionJson.ToEntry(write?.Refusal)))
             : Reply.ProblemAsync(exchange, ProblemDetails.Of(outcome.Status)));
     }
 

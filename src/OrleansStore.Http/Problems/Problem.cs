@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using OrleansStore.Contract;
+using OrleansStore.Contract.Collections;
 
 namespace OrleansStore.Http.Problems;
 
 /// <summary>One occurrence of an error, to be answered with problem details (RFC 9457).</summary>
 /// <param name="Type">The kind.</param>
-/// <param name="Detail">Describes the error in this request. It contains no keys or values.</param>
+/// <param name="Detail">Describes the error in this request. It contains no values, and keys only of refused documents.</param>
 internal sealed record Problem(ProblemType Type, string Detail)
 {
     /// <summary>The delay before a retry. Null selects the facade's default for statuses that need a <c>Retry-After</c>.</summary>
@@ -38,6 +39,9 @@ internal sealed record Problem(ProblemType Type, string Detail)
     /// <summary>How many records there are, for <see cref="ProblemTypes.CountDiffers"/>; else null.</summary>
     public long? Count { get; init; }
 
+    /// <summary>The document and the index, for a write that a collection has refused; else null.</summary>
+    public RefusalEntry? Refusal { get; init; }
+
     /// <summary>Whether the connection must close because its state is unreliable.</summary>
     public bool ClosesConnection { get; init; }
 
@@ -54,5 +58,5 @@ internal sealed record Problem(ProblemType Type, string Detail)
     public ProblemAnswer ToAnswer(string requestId) => new(
         Type.Uri, Type.Title, Type.Status, Detail, Type.Code, requestId,
         Oldest is { } revision ? JsonValue.Create(revision.Value) : JsonValue.Create(OldestTime?.ToString()),
-        Count, Pointer, FailedGuard, Holder, Reasons, Stop?.Datacenter, Stop?.BucketCount, Stop?.Buckets, Stop?.Obstacles, Stop?.Silo);
+        Count, Pointer, FailedGuard, Holder, Reasons, Stop?.Datacenter, Stop?.BucketCount, Stop?.Buckets, Stop?.Obstacles, Stop?.Silo, Refusal);
 }

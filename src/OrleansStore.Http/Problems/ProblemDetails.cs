@@ -1,4 +1,6 @@
 using System.Globalization;
+using OrleansStore.Contract.Collections;
+using OrleansStore.Indexes;
 using OrleansStore.Service;
 
 namespace OrleansStore.Http.Problems;
@@ -15,7 +17,7 @@ internal static class ProblemDetails
     /// <param name="result">Its answer; not <see cref="WriteStatus.Applied"/>.</param>
     /// <param name="shortage">The resource that this datacenter lacks, as <see cref="IStoreService.Shortage"/>.</param>
     public static Problem Of(WriteResult result, string? shortage) =>
-        new(ProblemTypes.Of(result.Status)!, Describe(result, shortage)) { RetryAfter = result.RetryAfter };
+        new(ProblemTypes.Of(result.Status)!, Describe(result, shortage)) { RetryAfter = result.RetryAfter, Refusal = CollectionJson.ToEntry(result.Refusal) };
 
     /// <summary>The problem of a read that found no record or was not served.</summary>
     /// <param name="status">Its status; not <see cref="ReadStatus.Found"/>.</param>
@@ -79,6 +81,7 @@ internal static class ProblemDetails
         result.Memory is { } memory ? Describe(memory)
         : result.Status == WriteStatus.DiskFull && shortage is not null
             ? $"No datacenter has space for the write: {shortage}. The write was not proposed. {DeletesAdvice}"
+        : result.Status is WriteStatus.DuplicateValue or WriteStatus.InvalidDocument ? IndexRefusal.Describe(result)
         : result.FailedStep is { } step ? $"{Describe(result.Status)} The failed operation is step {step} of the selected branch."
         : Describe(result.Status);
 
@@ -102,7 +105,7 @@ internal static class ProblemDetails
         WriteStatus.QuotaExceeded => "The keyspace has used up its quota of bytes. Delete records, or raise the quota. "
             + "If this was a lock or a lease, release other locks and leases: they may take as much again, and at most an eighth of the memory of a silo.",
         WriteStatus.KeyspaceDeleting => "A keyspace of this transaction is being deleted, so it accepts no transactions that span keyspaces.",
-        WriteStatus.NotLeader or WriteStatus.Unavailable => "No leader with a quorum could be reached. The write was not proposed.",
+        WriteStatus.NotLeader or WriteStatus.Unavailable or WriteStatus.ClaimsNeeded => "No leader with a quorum could be reached. The write was not proposed.",
         WriteStatus.NotFound => "The key has no record; there was nothing to delete.",
         WriteStatus.RequestExpired =>
             "The store no longer remembers this request id, or has no room for its session. "

@@ -79,7 +79,7 @@ internal static class ProblemTypes
         WriteStatus.LeaseLimit => LeaseLimit,
         WriteStatus.QuotaExceeded => QuotaExceeded,
         WriteStatus.KeyspaceDeleting => KeyspaceDeleting,
-        WriteStatus.NotLeader or WriteStatus.Unavailable => Unavailable,
+        WriteStatus.NotLeader or WriteStatus.Unavailable or WriteStatus.ClaimsNeeded => Unavailable,
         WriteStatus.NotFound => NotFound,
         WriteStatus.RequestExpired or WriteStatus.NeverApplied => RequestExpired,
         WriteStatus.IdempotencyMismatch => IdempotencyMismatch,

@@ -48,7 +48,7 @@ internal sealed record RouteGroup(IEndpointRouteBuilder Endpoints)
     {
         if (!_routes.TryGetValue(pattern, out var route))
         {
-            var isData = Tag is "keys" or "files" or "transactions";
+            var isData = Tag is "keys" or "files" or "transactions" or "collections";
             _routes[pattern] = route = new Route(pattern)
             {
                 IsGuarded = IsGuarded,

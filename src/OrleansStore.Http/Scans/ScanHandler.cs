@@ -9,10 +9,6 @@ namespace OrleansStore.Http.Scans;
 /// <summary>GET and HEAD of a range of keys.</summary>
 internal static class ScanHandler
 {
-    // While the store assembles a page, it holds up to about three times the page size: the replies of the buckets and the selected records.
-    private const int GatheringFactor = 3;
-    private const int LeastPageBytes = 64 * 1024;
-
     public static async Task HandleAsync(Exchange exchange)
     {
         var query = ScanQuery.Read(exchange);
@@ -32,7 +28,7 @@ internal static class ScanHandler
         var (includesValues, reserved, left) = (query.IncludeValues && !exchange.IsHead, 0L, 0L);
         try
         {
-            var reply = await exchange.ExecuteAsync(new ScanPageRequest(PageOf(LeastPageBytes)) { Reserve = Reserve }, isWrite: false);
+            var reply = await exchange.ExecuteAsync(new ScanPageRequest(PageOf(AnswerLease.LeastPageBytes)) { Reserve = Reserve }, isWrite: false);
             if (reply.Status != ReadStatus.Found)
             {
                 return (null, ProblemDetails.Of(reply, query.Moment, query.Level.Consistency));
@@ -50,11 +46,9 @@ internal static class ScanHandler
         {
             // Without values a page is small, whatever the values are.
             var mostBytes = includesValues ? ScanRequest.MaxPageBytes : query.Limit * (StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes);
-            var least = GatheringFactor * Math.Min(LeastPageBytes, mostBytes);
-            left = reserved = answers.Take(least, GatheringFactor * Math.Min(ScanRequest.MaxPageBytes, mostBytes));
-            return reserved > 0 || exchange.Answer.TryReserveOverflow(least)
-                ? PageOf((int)(Math.Max(reserved, least) / GatheringFactor))
-                : throw AnswerBudget.Throttled();
+            var pageBytes = exchange.Answer.TakePage(Math.Min(ScanRequest.MaxPageBytes, mostBytes), out reserved);
+            left = reserved;
+            return PageOf(pageBytes);
         }
 
         ScanRequest PageOf(int bytes) => new ScanRequest(

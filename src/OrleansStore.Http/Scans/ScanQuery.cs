@@ -1,4 +1,3 @@
-using System.Globalization;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Targets;
 
@@ -13,8 +12,6 @@ namespace OrleansStore.Http.Scans;
 /// <param name="Moment">The moment that it shows.</param>
 internal readonly record struct ScanQuery(KeyBounds Range, byte[] Position, int Limit, bool IncludeValues, ReadLevel Level, ReadMoment Moment)
 {
-    private const int DefaultLimit = 100;
-
     private static readonly string[] Names =
     [
         "prefix", "start", "end", "limit", "cursor", "values", ConsistencyText.Parameter,
@@ -29,13 +26,7 @@ internal readonly record struct ScanQuery(KeyBounds Range, byte[] Position, int 
     {
         var query = exchange.ReadQuery(Names);
         var range = KeyBounds.Read(query[0], query[1], query[2]);
-        var limit = DefaultLimit;
-        if (query.NonEmpty(3) is { } text
-            && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit) && limit is >= 1 and <= ScanRequest.MaxLimit))
-        {
-            throw ProblemException.BadRequest($"limit must be a whole number from 1 to {ScanRequest.MaxLimit}.");
-        }
-
+        var limit = query.Limit(3);
         var values = query.Flag(5, Names[5]) ?? false;
         if (!MomentText.TryRead(query.NonEmpty(7), query.NonEmpty(8), query.NonEmpty(9), out var moment, out var problem)
             || !ReadLevel.TryRead(query.NonEmpty(6), query.NonEmpty(10), query.NonEmpty(11), moment.IsNow, out var level, out problem))

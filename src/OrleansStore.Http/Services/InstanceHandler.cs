@@ -4,6 +4,7 @@ using OrleansStore.Discovery.Model;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
+using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Services;
 
@@ -75,7 +76,7 @@ internal static class InstanceHandler
     private static async Task<(ServiceTarget Target, RegistryNode Node)> FindAsync(Exchange exchange)
     {
         var target = ServiceTarget.Read(exchange);
-        var node = exchange.ReadQuery("node").NonEmpty(0) is { } text ? ServiceTarget.Decode(text, "node") : target.OwnNode;
+        var node = exchange.ReadQuery("node").NonEmpty(0) is { } text ? KeyText.Decode(text, "node") : target.OwnNode;
         var (entries, _) = await ServiceTarget.RegistryOf(exchange)
             .GetServiceAsync(target.Service, query: default, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
         var nodes = entries.Where(entry => entry.Instance.Id == target.Id).Select(static entry => entry.Node).ToList();

@@ -26,7 +26,7 @@ internal sealed class ServiceQueryHandler(CancellationToken stopping)
     {
         var parameters = exchange.ReadQuery("index", "wait", "consistency", "healthy", "tag");
         var (name, query, isHealthy) = (ServiceTarget.Read(exchange).Service, ReadQuery(parameters), parameters.Flag(3, "healthy") ?? false);
-        var tag = parameters.NonEmpty(4) is { } text ? ServiceTarget.Decode(text, "tag") : null;
+        var tag = parameters.NonEmpty(4) is { } text ? KeyText.Decode(text, "tag") : null;
         var registry = ServiceTarget.RegistryOf(exchange);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(exchange.Http.RequestAborted, stopping);
         var (entries, index) = await registry.GetServiceAsync(name, query, exchange.Context, end.Token);

@@ -1,8 +1,7 @@
 using System.Text;
-using System.Text.Unicode;
-using OrleansStore.Contract;
 using OrleansStore.Discovery;
 using OrleansStore.Http.Problems;
+using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Services;
 
@@ -12,7 +11,6 @@ namespace OrleansStore.Http.Services;
 internal readonly record struct ServiceTarget(string Service, string Id)
 {
     private const int MaxIdBytes = 200;
-    private const int MaxTextBytes = 4096;
 
     /// <summary>The node of an instance that is registered through this API. Each has its own, so that it can change its address.</summary>
     public string OwnNode => $"{Id}.{Service}";
@@ -23,17 +21,11 @@ internal readonly record struct ServiceTarget(string Service, string Id)
     public static ServiceTarget Read(Exchange exchange)
     {
         var segments = exchange.Target.Path.ToString().Split('/');
-        return new(Decode(segments[3], "name"), segments.Length > 4 ? Decode(segments[4], "id") : "");
+        return new(KeyText.Decode(segments[3], "name"), segments.Length > 4 ? KeyText.Decode(segments[4], "id") : "");
     }
 
     public static ServiceRegistry RegistryOf(Exchange exchange) =>
         exchange.Facade.Options.Registry ?? throw new StoreException(ErrorCode.Unavailable, "This store has no service registry.");
-
-    /// <summary>Decodes a path segment or a query value.</summary>
-    public static string Decode(string text, string subject) =>
-        PercentEncoding.Decode(text, MaxTextBytes, out var bytes) == PercentDecoding.Decoded && Utf8.IsValid(bytes)
-            ? Encoding.UTF8.GetString(bytes)
-            : throw ProblemException.BadRequest($"The {subject} must be percent-encoded UTF-8 of at most {MaxTextBytes} bytes.");
 
     /// <summary>Refuses an id that would make the name of the node too long.</summary>
     public void RequireShortId()

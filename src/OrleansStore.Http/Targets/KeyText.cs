@@ -1,5 +1,7 @@
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using System.Text.Unicode;
 using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
 
@@ -8,6 +10,8 @@ namespace OrleansStore.Http.Targets;
 /// <summary>Parses keys from percent-encoded or base64url text.</summary>
 internal static class KeyText
 {
+    private const int MaxTextBytes = 4096;
+
     /// <summary>Reads a percent-encoded key of the default namespace.</summary>
     /// <param name="text">The text.</param>
     /// <param name="key">The key, if the result is true.</param>
@@ -53,6 +57,13 @@ internal static class KeyText
             var failure => new Problem(
                 failure == PercentDecoding.TooLong ? ProblemTypes.KeyTooLarge : ProblemTypes.BadRequest, PercentEncoding.Describe(failure, name, maxBytes)),
         };
+
+    /// <summary>Decodes a path segment or a query value that is text.</summary>
+    /// <exception cref="ProblemException">It is invalid.</exception>
+    public static string Decode(string text, string subject) =>
+        PercentEncoding.Decode(text, MaxTextBytes, out var bytes) == PercentDecoding.Decoded && Utf8.IsValid(bytes)
+            ? Encoding.UTF8.GetString(bytes)
+            : throw ProblemException.BadRequest($"The {subject} must be percent-encoded UTF-8 of at most {MaxTextBytes} bytes.");
 
     private static bool Finish(byte[] bytes, [NotNullWhen(false)] ref Problem? problem, out StoreKey key)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Targets;
@@ -8,6 +9,8 @@ internal readonly struct QueryParameters
 {
     /// <summary>The parameter for lock tokens. It is the only one that may be repeated; its values are then joined with commas.</summary>
     public const string LockList = "lock";
+
+    private const int DefaultLimit = 100;
 
     private readonly string?[]? _values;
 
@@ -33,6 +36,12 @@ internal readonly struct QueryParameters
         "true" or "True" or "1" => true,
         _ => throw ProblemException.BadRequest($"{name} must be true or false."),
     };
+
+    /// <summary>Returns the size of a page at a position, or the default if it is missing or empty.</summary>
+    /// <exception cref="ProblemException">The value is invalid.</exception>
+    public int Limit(int position) => NonEmpty(position) is not { } text ? DefaultLimit
+        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit is >= 1 and <= ScanRequest.MaxLimit ? limit
+        : throw ProblemException.BadRequest($"limit must be a whole number from 1 to {ScanRequest.MaxLimit}.");
 
     /// <summary>Reads a query.</summary>
     /// <param name="query">The query without its question mark.</param>

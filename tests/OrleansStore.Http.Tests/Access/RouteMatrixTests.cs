@@ -11,6 +11,8 @@ public sealed class RouteMatrixTests(AccessFixture store) : IClassFixture<Access
     // This id names no user, so the lease is open to all who may grant one.
     private const string Lease = "00000000000000000000000000000001";
 
+    private const string Index = """{"members":[{"path":["a"],"kind":"text"}]}""";
+
     private const Who Readers = Who.Reader | Who.Owner | Who.Admin;
     private const Who Writers = Who.Owner | Who.Admin;
     private const Who AnyWriter = Who.OtherWriter | Writers;
@@ -37,6 +39,15 @@ public sealed class RouteMatrixTests(AccessFixture store) : IClassFixture<Access
         ["watch"] = new(Readers, "/v1/watch?prefix=app/&wait=1ms"),
         ["transact"] = new(Writers, Body: """{"then":[{"delete":{"key":"app/d"}}]}"""),
         ["getOutcome"] = new(Writers, Body: """{"key":"app/a","requestId":"k:1"}"""),
+        ["listCollections"] = new(Readers, "/v1/collections?prefix=app/"),
+        ["getCollection"] = new(Readers, "/v1/collections/app"),
+        ["putCollection"] = new(Writers, "/v1/collections/app%2Fc"),
+        ["queryIndex"] = new(Readers, "/v1/collections/app/query", """{"index":"i"}"""),
+        ["getIndex"] = new(Readers, "/v1/collections/app/indexes/i"),
+        ["putIndex"] = new(Writers, "/v1/collections/app%2Fi/indexes/i", Index),
+        ["dropIndex"] = new(Writers, "/v1/collections/app/indexes/dropped"),
+        ["rebuildIndex"] = new(Writers, "/v1/collections/app/indexes/i/rebuild"),
+        ["verifyIndex"] = new(Readers, "/v1/collections/app/indexes/i/verify"),
         ["getFile"] = new(Readers, "/v1/files/app/a"),
         ["getFileInfo"] = new(Readers, "/v1/file-info/app/a"),
         ["listFileBlocks"] = new(Readers, "/v1/file-blocks/app/a"),
@@ -189,6 +200,10 @@ public sealed class RouteMatrixTests(AccessFixture store) : IClassFixture<Access
             (Who.Monitor, await UserAsync("""{"rights":["monitor"]}""")),
             (Who.Admin, await UserAsync("""{"rights":["admin"]}""")),
         ];
+        await store.AdministerAsync("PUT", "/v1/collections/app/indexes/i", Index);
+        await store.AdministerAsync("PUT", "/v1/collections/app/indexes/dropped", Index);
+
+        // Readers come before writers here, because they may repeat a change of a collection that was already made.
         List<string?> failures = [];
         foreach (var (who, headers) in callers)
         {

@@ -9,6 +9,12 @@ internal static class JsonSchemaAssert
 {
     public static void Conforms(IOpenApiSchema schema, JsonNode? value)
     {
+        if (schema is { Type: null, OneOf: null or [] })
+        {
+            // The schema allows any JSON.
+            return;
+        }
+
         var type = value?.GetValueKind() switch
         {
             null => JsonSchemaType.Null,

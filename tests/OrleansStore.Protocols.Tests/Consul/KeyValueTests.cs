@@ -10,6 +10,23 @@ public sealed class KeyValueTests(ConsulFixture store) : IClassFixture<ConsulFix
     private IKVEndpoint KV => store.Client.KV;
 
     [Fact]
+    public async Task Put_OfADocumentThatItsCollectionRefuses_IsABadRequest()
+    {
+        const string schema = """{"format":2,"indexes":[{"name":"email","members":[{"path":["Email"],"kind":"text"}],"unique":true}]}""";
+        Assert.Equal(200, (await store.SendAsync("PUT", "kv/users/@schema", schema)).Status);
+        await Until.TrueAsync("the index is built", async () =>
+            (await store.Http.GetStringAsync($"{store.Addresses[0]}v1/keyspaces/consul/collections/users"))
+                .Contains("\"settled\":true", StringComparison.Ordinal));
+        Assert.Equal(200, (await store.SendAsync("PUT", "kv/users/@doc/1", """{"Email":"a"}""")).Status);
+
+        var (duplicate, invalid) = (await store.SendAsync("PUT", "kv/users/@doc/2", """{"Email":"a"}"""), await store.SendAsync("PUT", "kv/users/@doc/2", "{"));
+
+        Assert.Equal((400, 400), (duplicate.Status, invalid.Status));
+        Assert.Contains("unique index 'email'", duplicate.Body);
+        Assert.Null((await KV.Get("users/@doc/2")).Response);
+    }
+
+    [Fact]
     public async Task Put_KeepsAllFlagBits_AndChangesNothingWhenRepeated()
     {
         var pair = new KVPair("flags/a") { Value = Utf8("one"), Flags = ulong.MaxValue };

@@ -85,7 +85,7 @@ internal sealed class CollectionRequest(string name, CollectionChange change) : 
     {
         var (key, record) = (CollectionName.SchemaOf(NameBytes.Span), await ReadSchemaAsync(cancellationToken));
         var stored = record is null ? null : CollectionSchema.Parse(record.Value)
-            ?? throw new StoreException(ErrorCode.UnsupportedFormat, $"The record '{key}' is not a schema that this release can read.");
+            ?? throw new StoreException(ErrorCode.PreconditionFailed, $"The record '{key}' is not a schema that this release can read.");
         if (stored is null ? !change.Creates : !stored.IsAdopted && change is { Creates: false, Declare: [], Rebuild: null, Drop: null, MinVersion: 0 })
         {
             throw Missing(record);

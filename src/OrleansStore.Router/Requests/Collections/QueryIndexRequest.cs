@@ -14,6 +14,9 @@ internal sealed class QueryIndexRequest(string name, IndexQuery query) : Collect
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>Reserves the memory for a page of up to the given size, and returns the size that fits. Lookups and counts do not call it.</summary>
+    public Func<int, int>? ReservePage { get; init; }
+
     public override string AuditName => "query";
 
     public override void RequireAccess(AccessCheck access) => access.Records(StoreAction.Scan, NamespaceId.Default, CollectionName.DocumentsOf(NameBytes.Span));
@@ -84,7 +87,8 @@ internal sealed class QueryIndexRequest(string name, IndexQuery query) : Collect
 
     private async ValueTask<ScanReply?> TryScanAsync(IndexScan scan, int limit, CancellationToken cancellationToken, bool countsEntries = false)
     {
-        var request = new ScanRequest(NamespaceId.Default, CollectionName.DocumentsOf(NameBytes.Span), default, default, limit, MaxPageBytes, !query.Counts)
+        var bytes = query.Counts || ReservePage is null ? MaxPageBytes : ReservePage(MaxPageBytes);
+        var request = new ScanRequest(NamespaceId.Default, CollectionName.DocumentsOf(NameBytes.Span), default, default, limit, bytes, !query.Counts)
         {
             Index = scan,
             IsDescending = query.IsDescending,
