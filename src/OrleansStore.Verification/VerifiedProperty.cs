@@ -91,4 +91,7 @@ public enum VerifiedProperty
 
     /// <summary>Applying an entry takes bounded memory.</summary>
     Memory = 28,
+
+    /// <summary>Indexes agree with their documents, no unique value has two holders, and a query sees every acknowledged write.</summary>
+    Indexes = 29,
 }

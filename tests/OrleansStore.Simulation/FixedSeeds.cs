@@ -12,6 +12,7 @@ internal static class FixedSeeds
     // The features that a run needs to reach a state with this word in its name.
     private static readonly (string Word, SimFeatures Features)[] Hints =
     [
+        ("indexes restored", SimFeatures.Indexes | SimFeatures.Backup),
         ("backup", SimFeatures.Backup),
         ("restore", SimFeatures.Backup),
         ("with a witness", SimFeatures.Policies | SimFeatures.LocalReads),

@@ -43,6 +43,10 @@ internal static class RareStates
         "caller allowed", "caller Forbidden", "caller Unauthenticated", "revocation obeyed",
         "HTTP answer lost", "HTTP request late", "HTTP clients cut off", "HTTP write repeated", "HTTP request Unknown", "HTTP request Failed", "watch resumed",
 
+        // Indexes.
+        "document Applied", "document DuplicateValue", "document sent twice", "unique values swapped", "absent value inserted", "write found by a query",
+        "query of several pages", "index Building", "index Dropped", "indexes audited", "indexes restored from a backup",
+
         // The operator. A new administrative request is missing here until a workload issues it.
         .. ListAdministrativeRequests().Select(OperatorConsole.StateOf),
         .. Enum.GetValues<SiloChangeKind>().Select(kind => $"silo {kind}"),

@@ -23,7 +23,8 @@ internal static class FeatureDraw
 
         // Its restarts run beside the basic clients only.
         (Upgrades, SimFeatures.Files | SimFeatures.Backup | Encryption | Access | SimFeatures.Http | Policies | Tenants | Abandonment
-            | Splits | LocalReads | Locks | Leases | Transactions | Sessions | Bulk | Silos | SimFeatures.Datacenters | Maintenance | SmallDisks),
+            | Splits | LocalReads | Locks | Leases | Transactions | Sessions | Bulk | Silos | SimFeatures.Datacenters | Maintenance | SmallDisks
+            | SimFeatures.Indexes),
 
         // The checks of these features rely on leases, and on clocks that are less than a minute apart.
         (WrongClocks, SimFeatures.Files | SimFeatures.Backup | Access | SimFeatures.Http | Bulk),
@@ -40,10 +41,10 @@ internal static class FeatureDraw
     ];
 
     /// <summary>Draws a set. A long run has many features, and a short one few.</summary>
-    public static SimFeatures Draw(SplitMix64 random, bool isLong)
+    public static SimFeatures Draw(SplitMix64 random, ulong seed, bool isLong)
     {
         var drawn = None;
-        foreach (var feature in All.OrderBy(_ => random.NextUInt64()).ToList())
+        foreach (var feature in All.Where(static each => each != SimFeatures.Indexes).OrderBy(_ => random.NextUInt64()).ToList())
         {
             if (random.Next(100) < PercentOf(feature, isLong) && IsPermitted(drawn | feature))
             {
@@ -51,7 +52,8 @@ internal static class FeatureDraw
             }
         }
 
-        return drawn;
+        // This one takes no random number, so that the seeds that are tests of their own keep their runs.
+        return seed % 13 is 2 or 5 or 7 && IsPermitted(drawn | SimFeatures.Indexes) ? drawn | SimFeatures.Indexes : drawn;
     }
 
     /// <summary>Lists the pairs of features in a set.</summary>

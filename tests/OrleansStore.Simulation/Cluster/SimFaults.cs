@@ -112,7 +112,7 @@ internal sealed class SimFaults
     {
         var random = new SplitMix64(~seed);
         var isLong = seed % LongOneIn == 0;
-        var features = FeatureDraw.Draw(random, isLong);
+        var features = FeatureDraw.Draw(random, seed, isLong);
         var isDistant = features.HasFlag(SimFeatures.Distant);
         var faults = new SimFaults
         {

@@ -106,4 +106,7 @@ internal enum SimFeatures : long
 
     /// <summary>Buckets remember requests so briefly that they forget some.</summary>
     ShortRetention = 1L << 38,
+
+    /// <summary>Documents contend for unique values and are queried, while indexes are added, rebuilt and dropped.</summary>
+    Indexes = 1L << 39,
 }

@@ -83,7 +83,8 @@ internal sealed class LookupRequest(IndexScan scan, bool isGuarded) : DataReques
             {
                 // The guard holds only for a claim without claimants.
                 var steps = router.Indexes.StepsOf(context, clock);
-                var pending = await steps.ReleaseAsync(claimants, ClaimRun.GraceAt(router.Environment.Client.Distance));
+                var grace = ClaimRun.GraceAt(router.Environment.Client.Distance);
+                var pending = await steps.ReleaseAsync(claimants, router.Now - clock.Started < grace ? grace : TimeSpan.Zero);
                 await (pending.Count == 0 ? Task.CompletedTask : steps.PauseAsync(PollInterval));
                 earlier = default;
             }

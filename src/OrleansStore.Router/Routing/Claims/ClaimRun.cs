@@ -64,7 +64,7 @@ internal sealed class ClaimRun
 
         // Writers that each hold a value of the other must not give up at the same time, and must allow more time if they keep losing their tickets.
         var factor = (1 << Math.Min(_rounds++, MaxDoublings)) * (1 + (steps.Environment.Random.Next(1024) / 1024.0));
-        var (grace, pause) = (GraceAt(steps.Environment.Client.Distance) * factor, FirstPause);
+        var (grace, pause, started) = (GraceAt(steps.Environment.Client.Distance) * factor, FirstPause, steps.Environment.Now);
         List<Claimant> pending = [.. needed.Claimants.Where(static need => need.Stamp != WallTime.Zero)], ended = [], passed = [];
         while (await ReserveAsync(steps, needed.Succeeded, pending, ended, passed) is { } obstacles)
         {
@@ -80,9 +80,10 @@ internal sealed class ClaimRun
                 Add(steps, TicketKind.Yielded, needed.Succeeded, own, rival: pending.Find(need => Share(need, own))!);
             }
 
-            var standings = await steps.RevokeAsync(written[false], grace);
+            // The time of a bucket stands still while it is ahead of the clocks, so the wait also ends by the local clock.
+            var standings = await steps.RevokeAsync(written[false], steps.Environment.Now - started < grace ? grace : TimeSpan.Zero);
             ended = [.. standings.Where(static each => each.Standing == Standing.Fenced).Select(static each => each.Claimant)];
-            foreach (var (holder, _) in standings.Where(static each => each.Standing == Standing.Holds))
+            foreach (var (holder, _) in standings.Where(static each => each.Standing.HasFlag(Standing.Holds)))
             {
                 if (pending.Find(need => Share(need, holder)) is { } refused && pending.Remove(refused))
                 {

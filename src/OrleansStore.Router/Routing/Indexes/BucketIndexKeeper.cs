@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using OrleansStore.Buckets.Indexes;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing.Calls;
@@ -82,10 +81,9 @@ internal sealed class BucketIndexKeeper(KeyspaceIndexes indexes, BucketId bucket
         using var clock = indexes.Environment.StartClock(KeyspaceIndexes.Background, cancellationToken);
         var steps = indexes.StepsOf(KeyspaceIndexes.Background, clock);
         var stale = await steps.FindStaleAsync(due.Select(static task => task.Entry));
-        var pending = (await steps.ReleaseAsync(stale, ClaimGrace)).Select(static each => each.Entry.Key).ToHashSet();
-        var done = due.Where(task => !pending.Contains(task.Entry.Key)).Select(static task => task.Key).ToImmutableArray();
-        await steps.SendAsync(done, static task => task, static tasks => new IndexStep.Finish(tasks));
-        return done.Length == ScanRequest.MaxLimit;
+        await steps.ReleaseAsync(stale, grace: TimeSpan.Zero);
+        await steps.SendAsync(due.Select(static task => task.Key), static task => task, static tasks => new IndexStep.Finish(tasks));
+        return due.Count == ScanRequest.MaxLimit;
     }
 
     // A task from the future of this clock would otherwise wait for as long as the clocks differ.

@@ -13,6 +13,7 @@ using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
+using OrleansStore.Simulation.Workloads.Indexes;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Verification;
 
@@ -147,6 +148,12 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
         SetMode(AccessMode.Off);
         Require(ended.Error is null, VerifiedProperty.Backups, $"the backup {id} cannot be restored: {ended.Error}");
         Cluster.Reached("backup restored");
+        if (manifest.Summary.Keyspaces.Contains(SimDocument.Keyspace))
+        {
+            SimIndexes.CheckRestored(restored);
+            Cluster.Reached("indexes restored from a backup");
+        }
+
         return manifest.Summary.Keyspaces.Intersect([Debits, Credits, .. _writes.Select(static write => write.AlsoIn).OfType<string>()])
             .ToDictionary(static name => name, name => ReadAll(restored, name));
 
