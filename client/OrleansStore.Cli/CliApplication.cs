@@ -13,6 +13,7 @@ using OrleansStore.Cli.Disks;
 using OrleansStore.Cli.Encryption;
 using OrleansStore.Cli.Explain;
 using OrleansStore.Cli.Files;
+using OrleansStore.Cli.Indexes;
 using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Locks;
 using OrleansStore.Cli.Mirror;
@@ -122,6 +123,8 @@ internal static class CliApplication
             new TxnCommand(runner),
             new OutcomeCommand(runner),
             new ExplainCommands(runner),
+            new IndexCommands(runner),
+            new QueryCommand(runner),
             new FileCommands(runner),
             new LockCommand(runner),
             new LocksCommand(runner),

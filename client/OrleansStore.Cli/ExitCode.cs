@@ -15,7 +15,7 @@ internal enum ExitCode
     /// <summary>There is no such record.</summary>
     NotFound = 3,
 
-    /// <summary>A condition did not hold; nothing changed.</summary>
+    /// <summary>A condition did not hold, or a collection refused a document; nothing changed.</summary>
     PreconditionFailed = 4,
 
     /// <summary>The write may or may not take effect.</summary>

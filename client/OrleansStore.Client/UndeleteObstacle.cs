@@ -11,4 +11,10 @@ public enum UndeleteObstacle
 
     /// <summary>Its lease has ended.</summary>
     LeaseEnded = 3,
+
+    /// <summary>It is a document, and another one has taken its value in a unique index.</summary>
+    DuplicateValue = 4,
+
+    /// <summary>It is a document that does not fit its collection any more.</summary>
+    InvalidDocument = 5,
 }

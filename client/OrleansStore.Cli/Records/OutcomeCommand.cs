@@ -46,7 +46,13 @@ internal sealed class OutcomeCommand : CliCommand
         var line = found.Status switch
         {
             OutcomeStatus.Applied => $"applied at revision {found.Result!.Revision.Value}",
-            OutcomeStatus.Rejected => found.Result!.Status == WriteStatus.NotFound ? "rejected: there was no record" : "rejected: a condition did not hold",
+            OutcomeStatus.Rejected => "rejected: " + found.Result!.Status switch
+            {
+                WriteStatus.NotFound => "there was no record",
+                WriteStatus.DuplicateValue => "another document has the unique value",
+                WriteStatus.InvalidDocument => "a document does not fit its collection",
+                _ => "a condition did not hold",
+            },
             OutcomeStatus.NeverApplied => "never-applied: the write was not applied, and can no longer take effect",
             _ => $"{outcome}: the store no longer knows the outcome",
         };

@@ -52,7 +52,8 @@ internal sealed record StepOutput(string Key, string Operation, long? Number, bo
 internal sealed record OutcomeOutput(string Outcome, string Key, ulong? Revision, string? Result, string RequestId);
 
 internal sealed record PrefixOutput(
-    string Status, string Prefix, long Count, long? Replaced = null, long? Ended = null, int? IncompleteBuckets = null, string? CompleteSince = null);
+    string Status, string Prefix, long Count, long? Replaced = null, long? Ended = null, int? IncompleteBuckets = null, string? CompleteSince = null,
+    long? Refused = null);
 
 internal sealed record WatchOutput(string Event, string? Token, ulong? Bucket, ulong? Revision, string? Time, IEnumerable<ChangeOutput>? Changes);
 

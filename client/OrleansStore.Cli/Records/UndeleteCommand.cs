@@ -24,7 +24,7 @@ internal sealed class UndeleteCommand : CliCommand
             "undelete",
             "Restores recently deleted records with a key prefix.\n"
                 + "Records keep their time to live, lease and flags. A newer record with the same key is not overwritten. Records that cannot be restored "
-                + "are listed. If the history of some buckets does not reach back far enough, it restores the rest and exits with 1.",
+                + "are listed. If a collection refuses documents, or the history of some buckets is too short, it restores the rest and exits with 1.",
             "ostore undelete orders/ --since 5m --dry-run",
             "ostore undelete orders/ --since 5m") => this.AddAll(_prefix, _since, _dryRun);
 
@@ -55,13 +55,19 @@ internal sealed class UndeleteCommand : CliCommand
         var outcome = await running;
         var result = new PrefixOutput(
             isDryRun ? "counted" : "restored", KeyText.Encode(prefix), outcome.Restored, outcome.Replaced, outcome.Ended,
-            outcome.Gap?.Buckets, outcome.Gap?.CompleteSince.ToString());
+            outcome.Gap?.Buckets, outcome.Gap?.CompleteSince.ToString(), outcome.Refused);
         var summary = $"{(isDryRun ? "would restore" : "restored")} {outcome.Restored} records under {KeyText.Show(prefix)}";
         string[] lines = outcome.Replaced > 0 ? [summary, $"{outcome.Replaced} other keys have newer records, which were kept"] : [summary];
         session.WriteResult(result, RecordJson.Default.PrefixOutput, lines);
+        if (outcome.Refused > 0)
+        {
+            session.Notify($"ostore: {outcome.Refused} documents were not restored, because their collection refused them. "
+                + "Read them with `ostore get --at`, and put corrected ones.");
+        }
+
         if (outcome.Gap is not { } gap)
         {
-            return ExitCode.Ok;
+            return outcome.Refused > 0 ? ExitCode.Failed : ExitCode.Ok;
         }
 
         session.Notify($"ostore: In {gap.Buckets} buckets the history reaches back to {gap.CompleteSince} only. "
@@ -74,6 +80,8 @@ internal sealed class UndeleteCommand : CliCommand
     {
         UndeleteObstacle.Replaced => "the key has a newer record",
         UndeleteObstacle.Expired => "it has expired",
+        UndeleteObstacle.DuplicateValue => "another document has its value in a unique index",
+        UndeleteObstacle.InvalidDocument => "it does not fit its collection",
         _ => "its lease has ended",
     };
 

@@ -103,6 +103,20 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
         json.WriteEndObject();
     });
 
+    /// <summary>Writes one JSON value and the end of its line.</summary>
+    public void WriteJsonLine(Action<Utf8JsonWriter> write)
+    {
+        _json.ResetWrittenCount();
+        using (var json = new Utf8JsonWriter(_json))
+        {
+            write(json);
+        }
+
+        _json.Write("\n"u8);
+        Output.Flush();
+        host.Output.Write(_json.WrittenSpan);
+    }
+
     /// <summary>Writes a one-line message to standard error.</summary>
     public void Notify(string message) => host.Error.WriteLine(TerminalText.Plain(message));
 
@@ -128,19 +142,6 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
     {
         var keyspace = name is null ? Connection : Connection.InKeyspace(name);
         return Protect(Namespace is null ? keyspace : keyspace.Namespace(Namespace.Name));
-    }
-
-    private void WriteJsonLine(Action<Utf8JsonWriter> write)
-    {
-        _json.ResetWrittenCount();
-        using (var json = new Utf8JsonWriter(_json))
-        {
-            write(json);
-        }
-
-        _json.Write("\n"u8);
-        Output.Flush();
-        host.Output.Write(_json.WrittenSpan);
     }
 
     /// <summary>Returns a store whose writes need all locks of the <c>ostore lock</c> commands that this process runs under.</summary>

@@ -20,7 +20,8 @@ internal static class Failures
     {
         ErrorCode.NotFound or ErrorCode.KeyspaceNotFound or ErrorCode.UploadNotFound => ExitCode.NotFound,
         ErrorCode.PreconditionFailed or ErrorCode.OutOfRange or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.LeaseEnded
-            or ErrorCode.LeaseLimit or ErrorCode.CountDiffers or ErrorCode.KeyspaceDiffers or ErrorCode.FileChanged => ExitCode.PreconditionFailed,
+            or ErrorCode.LeaseLimit or ErrorCode.CountDiffers or ErrorCode.KeyspaceDiffers or ErrorCode.FileChanged or ErrorCode.DuplicateValue
+            or ErrorCode.InvalidDocument => ExitCode.PreconditionFailed,
         ErrorCode.OutcomeUnknown => ExitCode.OutcomeUnknown,
         ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull or ErrorCode.NotUpgraded or ErrorCode.QuotaExceeded
             or ErrorCode.AccessStale => ExitCode.Unavailable,
@@ -65,6 +66,8 @@ internal static class Failures
         ErrorCode.LeaseEnded => "Create a new lease with `ostore lease grant`.",
         ErrorCode.LeaseLimit => $"A lease can have at most {StoreLimits.MaxLeaseRecords} records in a bucket. Delete some, or use several leases.",
         ErrorCode.KeyspaceNotFound => "List the keyspaces with `ostore keyspace list`, or create one with `ostore keyspace create NAME`.",
+        ErrorCode.DuplicateValue or ErrorCode.InvalidDocument or ErrorCode.IndexNotReady =>
+            "`ostore index show COLLECTION` shows the indexes and their states.",
         ErrorCode.LockLost => "Another process may hold the lock now. Nothing changed.",
         ErrorCode.ValueTooLarge => "By default, a store accepts values of up to 1 MiB.",
         ErrorCode.IdempotencyMismatch => "A different write has used this --idempotency-key. Reuse a key only to repeat the same write.",

@@ -45,7 +45,8 @@ internal sealed class ImportCommand : CliCommand
             runner,
             "import",
             "Imports records from an export of ostore, Consul or etcd, or the grain state of an Orleans database.\n"
-                + "Missing keyspaces are created. If the import fails, it reports the line and how to continue.",
+                + "Missing keyspaces are created. If the import fails, it reports the line and how to continue. It waits for the indexes of imported "
+                + "collections. If a collection refuses documents, it lists them, imports the rest and exits with 1.",
             "ostore import backup.ndjson",
             "ostore import backup.ndjson --skip 120000 --expect 500000",
             "ostore import backup.ndjson --from orders --keyspace orders-copy",
@@ -69,7 +70,8 @@ internal sealed class ImportCommand : CliCommand
         await using var file = InputFile.Open(session, path);
         var input = await OpenAsync(file, options, cancellationToken);
         var targets = new ImportTargets(session, options);
-        using var run = new ImportRun(targets, options, session.Host.Time);
+        using var run = new ImportRun(
+            targets, options, session.Host.Time, refusal => session.Notify($"not imported: {input.Unit} {refusal.Line}: {refusal.Error.Message}"));
         try
         {
             var work = run.RunAsync(input, cancellationToken);
@@ -77,7 +79,13 @@ internal sealed class ImportCommand : CliCommand
             var tally = await work;
             var report = new ImportReport(session, tally, input, targets);
             report.Write();
-            return tally.Failure is { } failure ? await report.ExplainAsync(failure) : Check(session, tally, options, arguments.GetValue(_expect));
+            if (tally.Failure is { } failure)
+            {
+                return await report.ExplainAsync(failure);
+            }
+
+            var exit = Check(session, tally, options, arguments.GetValue(_expect));
+            return await targets.AwaitIndexesAsync(cancellationToken) ? exit : ExitCode.Failed;
         }
         finally
         {
@@ -102,6 +110,7 @@ internal sealed class ImportCommand : CliCommand
         var problem = !tally.IsComplete ? $"Some of the {tally.Records} records are not accounted for. This is a bug in ostore."
             : expected is { } count && count != tally.Records ? $"The file holds {tally.Records} records, not the {count} that were expected."
             : options.From is { } from && tally.Records > 0 && tally[ImportOutcome.NotSelected] == tally.Records ? $"The file has no records of {from}."
+            : tally[ImportOutcome.Refused] is > 0 and var refused ? $"{refused} documents were not imported, because their collection refused them."
             : null;
         if (problem is not null)
         {

@@ -19,4 +19,7 @@ internal enum ImportOutcome
 
     /// <summary>The lease of the record does not exist in the target keyspace, and the file gives it no other end.</summary>
     LeaseEnded = 5,
+
+    /// <summary>The record is a document or a schema that its collection refuses.</summary>
+    Refused = 6,
 }

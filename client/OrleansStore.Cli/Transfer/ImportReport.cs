@@ -21,10 +21,10 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
         }
 
         var result = new ImportOutput(
-            tally.IsComplete ? "complete" : "incomplete", Format, tally.Records,
+            tally.IsComplete && tally[ImportOutcome.Refused] == 0 ? "complete" : "incomplete", Format, tally.Records,
             tally[ImportOutcome.Written], tally[ImportOutcome.Existing], tally[ImportOutcome.Skipped],
             tally[ImportOutcome.NotSelected], tally[ImportOutcome.Expired], tally[ImportOutcome.LeaseEnded],
-            tally.ValueBytes, tally.DoneLines, targets.Keyspaces.Created, targets.AdvancedTo?.Value, tally.Failure?.Line);
+            tally.ValueBytes, tally.DoneLines, targets.Keyspaces.Created, targets.AdvancedTo?.Value, tally.Failure?.Line, tally[ImportOutcome.Refused]);
         session.WriteResult(
             result,
             TransferJson.Default.ImportOutput,

@@ -7,8 +7,9 @@ namespace OrleansStore.Cli.Transfer;
 /// A key always goes to the same worker, and a worker writes one batch after the other. No batch has a key twice, so the last line of a key
 /// wins. The memory does not depend on the length of the file. Reading ends at the first failure.
 /// If a single record is at fault, the workers still write all earlier lines, so that the import can continue after that record.
+/// A document that its collection refuses is no failure: it is passed to <paramref name="onRefused"/>, one at a time.
 /// </remarks>
-internal sealed class ImportRun(ImportTargets targets, ImportOptions options, TimeProvider time) : IDisposable
+internal sealed class ImportRun(ImportTargets targets, ImportOptions options, TimeProvider time, Action<ImportFailure> onRefused) : IDisposable
 {
     private const int FirstBatchLines = 16;
 
@@ -273,14 +274,32 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
             return;
         }
 
-        Interlocked.Add(ref _valueBytes, outcome == ImportOutcome.Written ? line.Record.Value.Length : 0);
+        if (outcome == ImportOutcome.Written)
+        {
+            Interlocked.Add(ref _valueBytes, line.Record.Value.Length);
+            line.Target.NoteWritten(line.Record);
+        }
+
         Count(outcome);
     }
 
     private void Count(ImportOutcome outcome) => Interlocked.Increment(ref _outcomes[(int)outcome]);
 
-    private void Fail(ImportLine line, Exception error) =>
-        Fail(new ImportFailure(line.Number, line.Record.Key, error) { IsRecordAtFault = IsRecordAtFault(error) });
+    private void Fail(ImportLine line, Exception error)
+    {
+        var failure = new ImportFailure(line.Number, line.Record.Key, error) { IsRecordAtFault = IsRecordAtFault(error) };
+        if (error is not StoreException { Code: ErrorCode.DuplicateValue or ErrorCode.InvalidDocument })
+        {
+            Fail(failure);
+            return;
+        }
+
+        Count(ImportOutcome.Refused);
+        lock (_lock)
+        {
+            onRefused(failure);
+        }
+    }
 
     /// <summary>Ends the import. If several lines fail, the earliest one is reported.</summary>
     private void Fail(ImportFailure failure)

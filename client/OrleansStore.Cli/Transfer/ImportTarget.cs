@@ -1,7 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Text;
+using OrleansStore.Cli.Indexes;
+using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
 using OrleansStore.Contract;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Cli.Transfer;
 
@@ -17,6 +21,7 @@ internal sealed class ImportTarget(
     IStore store, HttpStore connection, StoreNamespace? space, bool hasDefaultTimeToLive, bool onlyIfAbsent, TimeProvider time, TimeSpan timeout)
 {
     private readonly ConcurrentDictionary<LeaseId, bool> _endedLeases = new();
+    private readonly ConcurrentDictionary<string, bool> _collections = new();
     private readonly PutManyOptions _options = new() { OnlyIfAbsent = onlyIfAbsent, Timeout = timeout };
 
     /// <summary>Chooses the worker for a key. Each worker gets a range of buckets, so that its batches need few log entries.</summary>
@@ -82,6 +87,29 @@ internal sealed class ImportTarget(
             _endedLeases[lease] = true;
             return ImportOutcome.LeaseEnded;
         }
+    }
+
+    /// <summary>Remembers the collection if a written record is a schema whose indexes the store builds.</summary>
+    public void NoteWritten(TransferRecord record)
+    {
+        if (CollectionName.OfSchema(record.Key) is { IsEmpty: false } name && CollectionSchema.Parse(record.Value) is { IsAdopted: true })
+        {
+            _collections[Encoding.UTF8.GetString(name.Span)] = true;
+        }
+    }
+
+    /// <summary>Waits for the indexes of the imported collections. Reports those that have failed, and returns whether there are none.</summary>
+    public async Task<bool> AwaitIndexesAsync(CliSession session, CancellationToken cancellationToken)
+    {
+        var areReady = true;
+        foreach (var name in _collections.Keys.Order(StringComparer.Ordinal))
+        {
+            var first = await store.ChangeCollectionAsync(name, new CollectionChange(), cancellationToken);
+            var status = await IndexWait.UntilSettledAsync(session, store, first, cancellationToken);
+            areReady &= IndexWait.ReportFailed(session, name, status.Indexes) == ExitCode.Ok;
+        }
+
+        return areReady;
     }
 
     /// <summary>Interprets the result of a record's put.</summary>

@@ -89,6 +89,18 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
         return target;
     }
 
+    /// <inheritdoc cref="ImportTarget.AwaitIndexesAsync"/>
+    public async Task<bool> AwaitIndexesAsync(CancellationToken cancellationToken)
+    {
+        var areReady = true;
+        foreach (var target in _targets.Values)
+        {
+            areReady &= await target.AwaitIndexesAsync(session, cancellationToken);
+        }
+
+        return areReady;
+    }
+
     /// <summary>Handles an empty export. Its keyspace may still have handed out fencing tokens.</summary>
     public async Task DeclareEmptyAsync(CancellationToken cancellationToken) =>
         await AdvanceAsync(session.Keyspace ?? StoreKeyspace.DefaultName, cancellationToken);

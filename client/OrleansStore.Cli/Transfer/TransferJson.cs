@@ -24,4 +24,5 @@ internal sealed record ImportOutput(
     long DoneLines,
     IEnumerable<string> CreatedKeyspaces,
     ulong? AdvancedTo,
-    long? FailedLine);
+    long? FailedLine,
+    long Refused);

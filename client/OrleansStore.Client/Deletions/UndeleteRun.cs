@@ -96,7 +96,12 @@ internal sealed class UndeleteRun(IStore store, UndeleteOptions options)
             return;
         }
 
-        _outcome = reason == UndeleteObstacle.Replaced ? _outcome with { Replaced = _outcome.Replaced + 1 } : _outcome with { Ended = _outcome.Ended + 1 };
+        _outcome = reason switch
+        {
+            UndeleteObstacle.Replaced => _outcome with { Replaced = _outcome.Replaced + 1 },
+            UndeleteObstacle.Expired or UndeleteObstacle.LeaseEnded => _outcome with { Ended = _outcome.Ended + 1 },
+            _ => _outcome with { Refused = _outcome.Refused + 1 },
+        };
         options.OnNotRestored?.Invoke(key, reason);
     }
 
@@ -124,6 +129,10 @@ internal sealed class UndeleteRun(IStore store, UndeleteOptions options)
         catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded)
         {
             return UndeleteObstacle.LeaseEnded;
+        }
+        catch (StoreException e) when (e.Code is ErrorCode.DuplicateValue or ErrorCode.InvalidDocument)
+        {
+            return e.Code == ErrorCode.DuplicateValue ? UndeleteObstacle.DuplicateValue : UndeleteObstacle.InvalidDocument;
         }
     }
 }
