@@ -15,6 +15,7 @@ internal sealed class IndexReader(ScanRequest request, IndexScan scan, IReadOnly
 
     private readonly byte[] _entries = IndexKeys.PrefixOf(IndexRecord.Entry, scan.Build);
     private readonly bool _hasArray = scan.Index.Definition.HasArray;
+    private readonly bool _maySkip = scan.Index.Definition.HasArray || !scan.Filters.IsEmpty;
     private long _examinedBytes;
 
     /// <summary>Returns the page, without a revision or an index.</summary>
@@ -51,7 +52,8 @@ internal sealed class IndexReader(ScanRequest request, IndexScan scan, IReadOnly
             var found = Select(from, batch + 1);
             foreach (var (index, candidate) in found.Index())
             {
-                if (page.Count == request.Limit || examined == IndexLimits.MaxExaminedEntries || _examinedBytes > MaxExaminedBytes)
+                // If positions can be without a result, a full page looks for the next result, so that its cursor does not lead to an empty page.
+                if ((page.Count == request.Limit && !_maySkip) || examined == IndexLimits.MaxExaminedEntries || _examinedBytes > MaxExaminedBytes)
                 {
                     return PageOf(page.DrainToImmutable(), candidate.Position);
                 }
@@ -59,7 +61,7 @@ internal sealed class IndexReader(ScanRequest request, IndexScan scan, IReadOnly
                 if (index < batch && ++examined > 0 && Show(candidate) is { } record)
                 {
                     bytes += record.Key.Bytes.Length + record.ContentType.Length + record.Value.Length;
-                    if (bytes > request.MaxBytes && page.Count > 0)
+                    if (page.Count == request.Limit || (bytes > request.MaxBytes && page.Count > 0))
                     {
                         return PageOf(page.DrainToImmutable(), candidate.Position);
                     }
@@ -141,7 +143,7 @@ internal sealed class IndexReader(ScanRequest request, IndexScan scan, IReadOnly
 
     private bool Matches(IndexEntry entry, int fixedBytes, PackedRecord document)
     {
-        if (!_hasArray && scan.Filters.IsEmpty)
+        if (!_maySkip)
         {
             return true;
         }

@@ -262,8 +262,9 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
         Assert.Equal(("3 1 0 4", 4, "4 0", "1"), (await two.IdsAsync(), await two.CountAsync(), first.Ids(), second.Ids()));
         Assert.Equal(("3 0", "4"), (await two.Where(user => user.Tags, "t").IdsAsync(), await two.Where(user => user.Email, null).IdsAsync()));
         Assert.Equal("3 1", await two.Where(user => user.Email, startsWith: "b", ignoreCase: true).IdsAsync());
+        Assert.Null((await two.Where(user => user.Tags, "t").PageAsync(2)).NextCursor);
         Assert.Equal(1, await two.Where(user => user.Score, anyOf: [1, 3]).Where(user => user.Team, "red").CountAsync());
-        Assert.Equal("3 0", await users.By("team").Equal("blue").AnyOf(Enumerable.Range(1, 4).ToList()).IdsAsync());
+        Assert.Equal("0 3", await users.By("team").Equal("blue").AnyOf(Enumerable.Range(1, 4).ToList()).IdsAsync());
         Assert.Equal(("", 0), (await users.By("team").AnyOf().IdsAsync(), await users.By("team").AnyOf().CountAsync()));
     }
 
