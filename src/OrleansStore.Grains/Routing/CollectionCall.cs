@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
+using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Files;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
@@ -11,12 +12,14 @@ namespace OrleansStore.Grains.Routing;
 
 /// <summary>Translates one message about collections into a request to this silo's pipeline.</summary>
 /// <param name="enterAsync">Authenticates the caller for an operation, and opens the keyspace.</param>
-internal sealed class CollectionCall(Func<string, ValueTask<(IStoreService Store, RequestContext Context)>> enterAsync)
+/// <param name="memory">Limits the size of a page.</param>
+internal sealed class CollectionCall(Func<string, ValueTask<(IStoreService Store, RequestContext Context)>> enterAsync, CallMemory memory)
 {
     /// <summary>Returns the <see cref="RouterAnswer{T}"/> of the message's result type; null if the message is not about collections.</summary>
     public async ValueTask<object?> TranslateAsync(object message) => message switch
     {
-        QueryIndex query => await AnswerAsync(() => new QueryIndexRequest(query.Name, query.ToQuery()), IndexPageMessage.Of),
+        QueryIndex query => await AnswerAsync(
+            () => new QueryIndexRequest(query.Name, query.ToQuery()) { ReservePage = bytes => (int)Math.Min(bytes, memory.PageBytes) }, IndexPageMessage.Of),
         ChangeCollection change => await AnswerAsync(
             () => new CollectionRequest(change.Name, change.ToChange()) { PrefersNearby = change.PrefersNearby }, CollectionMessage.Of),
         ListCollections list => await AnswerAsync(() => new ListCollectionsRequest(list.Prefix, list.Start, list.Limit), CollectionsMessage.Of),
