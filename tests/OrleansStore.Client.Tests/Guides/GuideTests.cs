@@ -43,6 +43,7 @@ public sealed class GuideTests(GuideStore store) : IClassFixture<GuideStore>
     // The test downloads nothing. It uses the page's npm packages from the folder whose node_modules/.bin is on the PATH.
     [ShellTheory("python3", "node", "openapi-typescript", "tsc"), Trait("Category", "Slow")]
     [InlineData("infra/docs/guides/languages.md")]
+    [InlineData("infra/docs/guides/documents-http.md")]
     public Task ExamplesOfOtherLanguages_PrintWhatThePageSays(string page) =>
         RunAsync(page, TimeSpan.FromMinutes(8), new GuideExample(0, "sh", "ln -s \"$(dirname \"$(command -v openapi-typescript)\")/..\" node_modules\n", null));
 
