@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using OrleansStore.Client;
-using OrleansStore.Documents.Records;
 
 namespace OrleansStore.Documents.Calls;
 

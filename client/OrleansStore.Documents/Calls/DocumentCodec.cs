@@ -3,11 +3,11 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Client;
 using OrleansStore.Client.Typed;
-using OrleansStore.Documents.Calls;
 using OrleansStore.Documents.Declarations;
+using OrleansStore.Documents.Records;
 using OrleansStore.Indexes;
 
-namespace OrleansStore.Documents.Records;
+namespace OrleansStore.Documents.Calls;
 
 /// <summary>Converts between the documents of a program and their records. Safe for concurrent use.</summary>
 internal sealed class DocumentCodec<T>(StoredCollection collection, JsonTypeInfo<T> typeInfo, DocumentShape shape) : IValueSerializer<T>
