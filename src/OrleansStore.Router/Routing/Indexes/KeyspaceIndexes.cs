@@ -19,12 +19,12 @@ internal sealed record KeyspaceIndexes(
     private const int MaxKnown = 4096;
 
     // A build stays ready until it is retired, and its buckets then refuse it. So an outdated entry costs a retry, and never gives a wrong result.
-    private readonly ConcurrentDictionary<(string Collection, string Index), IndexBuild> _ready = new();
+    private readonly ConcurrentDictionary<string, IndexBuild> _ready = new(StringComparer.Ordinal);
 
     /// <summary>The context of the requests of keepers.</summary>
     public static RequestContext Background { get; } = new(TimeSpan.FromSeconds(5), InternalPrincipal.Store);
 
-    public IndexBuild? FindReady(string collection, string index) => _ready.GetValueOrDefault((collection, index));
+    public IndexBuild? FindReady(string collection, string index) => _ready.GetValueOrDefault(KeyOf(collection, index));
 
     public void NoteReady(string collection, IndexBuild build)
     {
@@ -33,7 +33,7 @@ internal sealed record KeyspaceIndexes(
             _ready.Clear();
         }
 
-        _ready[(collection, build.Name)] = build;
+        _ready[KeyOf(collection, build.Name)] = build;
     }
 
     public StepSender StepsOf(RequestContext context, RequestClock clock) => new(Environment, Routes, context, clock);
@@ -46,4 +46,7 @@ internal sealed record KeyspaceIndexes(
     /// <summary>Returns the state of a collection from a read of its record.</summary>
     public static CollectionState StateOf(StoreReply<ReadResult> reply) =>
         RecordOf(reply) is { } record ? CollectionState.Decode(record.Value) : CollectionState.None;
+
+    // No name of a collection contains this separator, so a caller cannot name the index of another collection.
+    private static string KeyOf(string collection, string index) => $"{collection}/@doc/{index}";
 }
