@@ -3,7 +3,10 @@ using System.Diagnostics;
 using System.Security.Claims;
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Client;
+using OrleansStore.Client.Pipeline;
+using OrleansStore.Http.Tests.Collections;
 using OrleansStore.Http.Tests.Support;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Http.Tests.Multiplexing;
 
@@ -35,6 +38,24 @@ public sealed class MultiplexedClientTests
         Assert.Equal((plain, 1), (server.PlainRequests, server.Upgrades));
         await server.Host.AwaitMetricAsync("""orleansstore_http_requests_total{datacenter="shared",method="PUT",route="/v1/kv/{key}",status="412"} 200""");
         Assert.Empty(server.Host.Complaints);
+    }
+
+    [Fact]
+    public async Task ClientThatOnlyQueries_IsMultiplexed_AndGetsLongPagesWhole()
+    {
+        await using var server = await MultiplexHost.StartAsync();
+        var users = await new TestCollection(server.Host, "{a}/users").CreateAsync();
+        var document = TestCollection.User(new string('a', 100_000));
+        await users.PutAsync("1", document);
+        using var store = server.Connect();
+
+        await Until.TrueAsync("a query is multiplexed", async () =>
+        {
+            var plain = server.PlainRequests;
+            var page = await ((IForwardingStore)store).Transport.ExecuteAsync(new Request.QueryIndex(users.Name, new IndexQuery("email")), default);
+            Assert.Equal(document, Assert.Single(page.Documents).GetText());
+            return server.PlainRequests == plain;
+        });
     }
 
     [Theory]
