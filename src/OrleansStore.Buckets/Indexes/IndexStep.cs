@@ -41,6 +41,9 @@ internal abstract record IndexStep
 
     public static bool IsStep(Transaction transaction) => transaction.Operations is [{ Kind: OperationKind.Put } first, ..] && first.Key == Key;
 
+    /// <summary>Whether a transaction is a <see cref="Claim"/>. Any entry with its content may answer it, because fences void an outdated grant.</summary>
+    public static bool IsClaim(Transaction transaction) => IsStep(transaction) && transaction.Operations[0].Value.Span is [ClaimKind, ..];
+
     /// <summary>Whether an operation is a step that needs no capacity of its own, because it frees some or serves a write that was admitted.</summary>
     public static bool IsUpkeep(Operation operation) => operation.Key == Key && operation.Value.Span is not [BuildKind, ..];
 

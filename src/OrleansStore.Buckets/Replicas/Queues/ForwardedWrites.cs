@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.StateMachine;
@@ -18,11 +19,23 @@ internal sealed class ForwardedWrites(ReplicaClock clock, Responder responder, T
 
     public int Count => _waiting.Count;
 
-    /// <returns>False if the request has no id by which to find its entry, or is waiting already.</returns>
+    /// <summary>Adds a request in place of an earlier attempt, which the leader may have answered without an entry.</summary>
+    /// <returns>False if the request has no id by which to find its entry.</returns>
     public bool TryAdd(ulong token, BucketRequest request)
     {
         var command = request is WriteRequest write ? new TransactionCommand(WallTime.Zero, write.Identity, write.Transaction) : ((PartRequest)request).Command;
-        return IdOf(command) is { } id && _waiting.TryAdd(id, (token, request, clock.Wall));
+        if (IdOf(command) is not { } id)
+        {
+            return false;
+        }
+
+        if (_waiting.Remove(id, out var earlier))
+        {
+            responder.Refuse(earlier.Token, earlier.Request, Refusal.Unavailable);
+        }
+
+        _waiting.Add(id, (token, request, clock.Wall));
+        return true;
     }
 
     /// <summary>Removes the request of the entry that was just applied, if the result is its answer.</summary>
@@ -63,6 +76,7 @@ internal sealed class ForwardedWrites(ReplicaClock clock, Responder responder, T
     private static CommandId? IdOf(BucketCommand command) => command switch
     {
         TransactionCommand { Identity.Id.Form: not RequestIdForm.None } write => new(command.Kind, write.Identity.Id, write.Content, default),
+        TransactionCommand step when IndexStep.IsClaim(step.Transaction) => new(command.Kind, default, step.Content, default),
         PrepareCommand prepare => new(command.Kind, default, default, prepare.Part.Id),
         ResolveCommand { Verdict: PartVerdict.Commit } decision => new(command.Kind, default, default, decision.Id),
         _ => null,

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
@@ -10,7 +11,8 @@ internal sealed class CommitRace(IBucketClient client, RouterMetrics metrics)
 {
     /// <summary>Whether a caller waits for a request, and a follower can recognize its entry.</summary>
     public static bool Suits(BucketRequest request) => request is WriteRequest { Identity.Id.Form: not RequestIdForm.None }
-        or PartRequest { Command: PrepareCommand } or PartRequest { Waits: false, Command: ResolveCommand { Verdict: PartVerdict.Commit } };
+        or PartRequest { Command: PrepareCommand } or PartRequest { Waits: false, Command: ResolveCommand { Verdict: PartVerdict.Commit } }
+        || (request is WriteRequest step && IndexStep.IsClaim(step.Transaction));
 
     /// <summary>Performs one attempt of a request that names its <see cref="BucketRequest.Nearby"/> replica. The slower call ends by itself.</summary>
     public async ValueTask<CallResult> RunAsync(SiloId leader, RoutePlan plan, BucketRequest request, RequestContext context, CancellationToken token)
