@@ -2,9 +2,12 @@ using System.Collections.Immutable;
 using System.Reflection;
 using System.Security.Claims;
 using OrleansStore.Embedded.Tests.Harness;
+using OrleansStore.Embedded.Tests.Indexes;
+using OrleansStore.Indexes;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Requests.Collections;
 using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 
@@ -31,6 +34,7 @@ public sealed class RightsMatrixTests : IDisposable
     private static readonly Dictionary<string, string> Allowed = new (string Callers, string Requests)[]
     {
         (Read, "Get GetMany ScanPage ReadRange WaitForChange"),
+        (Read, "Collection ListCollections QueryIndex Lookup VerifyIndex"),
         (Write, "Commit Ordered DeletePrefix"),
         ("writer locker owner admin", "GetOutcome"),
         (Lock, "AcquireLock KeepLock GetLock ReleaseLock ListLocks"),
@@ -59,11 +63,13 @@ public sealed class RightsMatrixTests : IDisposable
         new PrefixDeletion(NamespaceId.Default, Key.Bytes), new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), Key.Bytes, new AccessRole("unused"),
         new KeyspaceWish("missing") { MustExist = true }, new DatacenterChange(DatacenterChangeKind.Drain, "dc9"), ImmutableArray<string>.Empty,
         new CredentialSpec("unused"), new LocalLease(TimeSpan.FromSeconds(30)), new OrderedTransaction([OrderedStep.Put(Key, default)]),
+        new CollectionChange(), new IndexQuery("email"), new IndexScan(IndexScanKind.Documents, Key.Bytes, 1, new IndexValues(People.Schema.Declare[0])),
     ];
 
     private readonly GuardedStore _store = new();
     private readonly Dictionary<string, ClaimsPrincipal> _callers = [];
     private readonly List<string> _failures = [];
+    private int _collections;
 
     public RightsMatrixTests()
     {
@@ -100,6 +106,7 @@ public sealed class RightsMatrixTests : IDisposable
 
         Check("watch", Read, caller => Open(caller, WatchRequest.ForKey(Key)));
         Check("watch from a revision", Read, caller => Open(caller, WatchRequest.ForKey(Key) with { FromRevision = new Revision(1) }));
+        Check("declaration of an index", Write, caller => Execute(caller, new CollectionRequest($"{Key.GetText()}{_collections++}", People.Schema)));
         Check("dry run", Write, caller => Execute(caller, new DeletePrefixRequest(new(NamespaceId.Default, Key.Bytes) { IsDryRun = true })));
         Check("fenced deletion", "owner admin", caller => Execute(caller, new DeletePrefixRequest(new(NamespaceId.Default, Key.Bytes) { Lock = Token })));
         AssertNoFailures();
@@ -164,6 +171,7 @@ public sealed class RightsMatrixTests : IDisposable
         : ResultTypeOf(type.BaseType);
 
     private static object? ArgumentFor(ParameterInfo parameter) => parameter.Name == "position" ? ReadOnlyMemory<byte>.Empty
+        : parameter.Member.DeclaringType!.Namespace == typeof(CollectionRequest).Namespace && parameter.Name is "name" or "prefix" ? Key.GetText()
         : Array.Find(Arguments, parameter.ParameterType.IsInstanceOfType)
             ?? (Nullable.GetUnderlyingType(parameter.ParameterType) is not null ? null : throw new InvalidOperationException($"Add a value for {parameter}."));
 

@@ -18,7 +18,7 @@ public sealed class CostTableTests(ITestOutputHelper output)
         FinalizeUpgrade ChangeDatacenter ChangeSilo PutKeyspace DeleteKeyspace AdvanceRevisions BucketSnapshot BucketTransfer RotateDataKey SplitKeyspace
         ListUsers GetUser PutUser ChangeUserRoles DeleteUser ListRoles GetRole PutRole GrantRights RevokeRights DeleteRole Login Logout WhoAmI
         ListCredentials GetCredential CreateCredential DeleteCredential GetAccessMode SetAccessMode AccessStatus ListFrontRecords PutFrontRecord
-        BucketTime CheckFiles ListDisks ChangeDisk ListSilos SetVersionRule
+        BucketTime CheckFiles ListDisks ChangeDisk ListSilos SetVersionRule ListCollections VerifyIndex
         """;
 
     public static TheoryData<string> Sections => [.. Table.Keys];
@@ -31,6 +31,7 @@ public sealed class CostTableTests(ITestOutputHelper output)
     {
         ["Records"] = RecordCosts.Records,
         ["Transactions"] = RecordCosts.Transactions,
+        ["Documents"] = DocumentCosts.Documents,
         ["Locks and leases"] = CoordinationCosts.Locks,
         ["Services"] = CoordinationCosts.Services,
         ["Files"] = FileCosts.Files,
