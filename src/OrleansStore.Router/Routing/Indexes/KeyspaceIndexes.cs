@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using OrleansStore.Buckets.Indexes;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
@@ -19,22 +19,15 @@ internal sealed record KeyspaceIndexes(
     private const int MaxKnown = 4096;
 
     // A build stays ready until it is retired, and its buckets then refuse it. So an outdated entry costs a retry, and never gives a wrong result.
-    private readonly ConcurrentDictionary<string, IndexBuild> _ready = new(StringComparer.Ordinal);
+    private ImmutableSortedDictionary<string, IndexBuild> _ready = ImmutableSortedDictionary.Create<string, IndexBuild>(StringComparer.Ordinal);
 
     /// <summary>The context of the requests of keepers.</summary>
     public static RequestContext Background { get; } = new(TimeSpan.FromSeconds(5), InternalPrincipal.Store);
 
-    public IndexBuild? FindReady(string collection, string index) => _ready.GetValueOrDefault(KeyOf(collection, index));
+    public IndexBuild? FindReady(string collection, string index) => Volatile.Read(ref _ready).GetValueOrDefault(KeyOf(collection, index));
 
-    public void NoteReady(string collection, IndexBuild build)
-    {
-        if (_ready.Count >= MaxKnown)
-        {
-            _ready.Clear();
-        }
-
-        _ready[KeyOf(collection, build.Name)] = build;
-    }
+    public void NoteReady(string collection, IndexBuild build) =>
+        ImmutableInterlocked.Update(ref _ready, known => (known.Count < MaxKnown ? known : known.Clear()).SetItem(KeyOf(collection, build.Name), build));
 
     public StepSender StepsOf(RequestContext context, RequestClock clock) => new(Environment, Routes, context, clock);
 
