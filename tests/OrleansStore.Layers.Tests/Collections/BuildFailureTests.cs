@@ -64,7 +64,7 @@ public sealed class BuildFailureTests
     private static async Task CheckOwnersAsync(HttpStore store)
     {
         var result = await store.CommitAsync(new Transaction([], [.. Rivals.Select(static id => Operation.Get($"members/@doc/{id}"))]));
-        Assert.Distinct(result.Steps.SelectMany(static step => step.Records).Select(static record => Convert.ToHexString(record.Value.Span)));
+        Assert.Distinct(result.ThrowIfNotApplied().Results.SelectMany(static step => step.Items).Select(static item => Convert.ToHexString(item.Value.Span)));
     }
 
     private async Task ContendAsync(DocumentCollection<Member> members, string id)
