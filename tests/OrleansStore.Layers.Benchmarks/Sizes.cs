@@ -12,28 +12,22 @@ internal sealed class Sizes(IStore store, int count)
     private static readonly ParallelOptions Writers = new() { MaxDegreeOfParallelism = 8 };
 
     /// <summary>Writes the documents as plain records, before the collection has an index.</summary>
-    public Task FillAsync() => Parallel.ForAsync(0, count / Batch, Writers, (batch, _) => CommitAsync(
-        batch, i => Operation.Put($"members/@doc/{i:D8}", Encoding.UTF8.GetBytes($$"""{"Email":"{{i}}@x","Team":"t{{i % 100}}","Visits":{{i}}}"""))));
+    public Task FillAsync() => Parallel.ForAsync(0, count / Batch, Writers, (batch, _) => CommitAsync(batch, i => PutOf(i, team: i % 100)));
 
-    /// <summary>Waits for the build of an index beside a writer, whose first error ends the program.</summary>
+    /// <summary>Waits for the build of an index beside writers of documents, whose first error ends the program.</summary>
     public async Task BuildAsync()
     {
+        await WriteUntilAsync(Task.Delay(TimeSpan.FromSeconds(8)));
+        var usual = await WriteUntilAsync(Task.Delay(TimeSpan.FromSeconds(8)));
         var (watch, members) = (Stopwatch.StartNew(), await OpenAsync());
-        var (build, writes) = (members.WaitForIndexesAsync(), 0);
-        for (; !build.IsCompleted; writes++)
-        {
-            await members.UpdateAsync($"{Random.Shared.Next(count):D8}", member => member with { Team = $"t{Random.Shared.Next(100)}" });
-            await Task.Delay(20);
-        }
-
-        await build;
+        var during = await WriteUntilAsync(members.WaitForIndexesAsync());
         var entries = 0L;
         foreach (var team in Enumerable.Range(0, 100))
         {
             entries += await members.By("team").Equal($"t{team}").CountAsync();
         }
 
-        Console.WriteLine($"built {entries} entries in {watch.Elapsed.TotalSeconds:F0} s, beside {writes} updates");
+        Console.WriteLine($"built {entries} entries in {watch.Elapsed.TotalSeconds:F0} s; p99 of four writers: {during:F1} ms, and {usual:F1} ms before");
     }
 
     public async Task MeasurePageAsync()
@@ -64,6 +58,29 @@ internal sealed class Sizes(IStore store, int count)
         await worker;
         Console.WriteLine($"job of a running worker: {warm.TotalMilliseconds:F2} ms");
         Console.WriteLine($"job after a scan from the head: {cold.TotalMilliseconds:F2} ms");
+    }
+
+    private static Operation PutOf(int i, int team) =>
+        Operation.Put($"members/@doc/{i:D8}", Encoding.UTF8.GetBytes($$"""{"Email":"{{i}}@x","Team":"t{{team}}","Visits":{{i}}}"""));
+
+    /// <summary>Returns the 99th percentile of the milliseconds of a put.</summary>
+    private async Task<double> WriteUntilAsync(Task end)
+    {
+        var writers = await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
+        {
+            List<double> times = [];
+            do
+            {
+                var start = Stopwatch.GetTimestamp();
+                await store.CommitAsync(Transaction.Of(PutOf(Random.Shared.Next(count), Random.Shared.Next(100)))).ThrowIfNotApplied();
+                times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
+            }
+            while (!end.IsCompleted);
+            return times;
+        }));
+        await end;
+        var all = writers.SelectMany(static times => times).Order().ToList();
+        return all[all.Count * 99 / 100];
     }
 
     private Task<DocumentCollection<Member>> OpenAsync() => store.OpenCollectionAsync<Member>(

@@ -27,13 +27,14 @@ internal sealed record BuildProgress(
 /// <param name="Progress">The new position.</param>
 /// <param name="Visited">The number of the bucket's documents before it.</param>
 /// <param name="Needs">The entries that the next step can add only with tickets.</param>
-internal sealed record BuildReport(BuildProgress Progress, long Visited, ImmutableArray<Claimant> Needs)
+/// <param name="Revision">The revision of the bucket, which only the writes of users raise.</param>
+internal sealed record BuildReport(BuildProgress Progress, long Visited, ImmutableArray<Claimant> Needs, Revision Revision)
 {
     public static BuildReport Decode(ReadOnlyMemory<byte> bytes)
     {
         var reader = new FieldReader(bytes);
-        return new BuildReport(BuildProgress.Read(reader), reader.Count(long.MaxValue), reader.List(Claimant.Read));
+        return new BuildReport(BuildProgress.Read(reader), reader.Count(long.MaxValue), reader.List(Claimant.Read), new Revision(reader.Number()));
     }
 
-    public byte[] Encode() => Progress.Write(new FieldWriter()).Count(Visited).List(Needs, Claimant.Write).ToArray();
+    public byte[] Encode() => Progress.Write(new FieldWriter()).Count(Visited).List(Needs, Claimant.Write).Number(Revision.Value).ToArray();
 }

@@ -55,7 +55,7 @@ internal abstract record IndexStep
         {
             InstallKind => new Install(reader.Bytes(), CollectionCopy.Decode(reader.Bytes())),
             UpdateKind => new Update(reader.Bytes(), reader.Number(), CollectionState.Read(reader)),
-            BuildKind => new Build(reader.Bytes(), reader.Number()),
+            BuildKind => new Build(reader.Bytes(), reader.Number(), reader.Byte()),
             PurgeKind => new Purge(reader.Id()),
             ClaimKind => new Claim(reader.List(Claimant.Read), reader.List(Claimant.Read), reader.List(Claimant.Read)),
             RevokeKind => new Revoke(reader.List(Claimant.Read), TimeSpan.FromMilliseconds(reader.Count(int.MaxValue))),
@@ -83,10 +83,10 @@ internal abstract record IndexStep
         protected override FieldWriter Write(FieldWriter writer) => State.Write(writer.Number(UpdateKind).Bytes(Name.Span).Number(Expected));
     }
 
-    /// <summary>Indexes the next documents if the copy has this version. It returns a <see cref="BuildReport"/>.</summary>
-    public sealed record Build(ReadOnlyMemory<byte> Name, ulong Version) : IndexStep
+    /// <summary>Indexes at most this many documents if the copy has this version. It returns a <see cref="BuildReport"/>.</summary>
+    public sealed record Build(ReadOnlyMemory<byte> Name, ulong Version, byte Documents) : IndexStep
     {
-        protected override FieldWriter Write(FieldWriter writer) => writer.Number(BuildKind).Bytes(Name.Span).Number(Version);
+        protected override FieldWriter Write(FieldWriter writer) => writer.Number(BuildKind).Bytes(Name.Span).Number(Version).Number(Documents);
     }
 
     /// <summary>Deletes some entries and claims of a build that no copy has any more. It returns one byte, which is 1 if others may be left.</summary>

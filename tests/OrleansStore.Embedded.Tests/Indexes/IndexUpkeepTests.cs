@@ -88,6 +88,30 @@ public sealed class IndexUpkeepTests
     }
 
     [Fact]
+    public void Build_NamesAStall_AndContinuesWhenItsObstacleIsGone()
+    {
+        using var store = new VirtualCluster(new() { Datacenters = 2, ReplicationFactor = 1, BucketCount = 16 });
+        Fill(store, 200);
+        var (schema, through) = (CollectionName.SchemaOf(CollectionName.Encode(People.Name)), 1);
+        store.Kill(2);
+        if (store.Run(1, (router, context) => router.ReadAsync(schema, ReadConsistency.Linearizable, context, default)).Result.Status != ReadStatus.NotFound)
+        {
+            store.Start(through = 2);
+            store.AwaitReady();
+            store.Kill(1);
+        }
+
+        Declare(store, through, People.Schema);
+        store.World.RunFor(TimeSpan.FromSeconds(30));
+        Assert.NotNull(Declare(store, through, People.Schema).Stall);
+        Assert.Contains(store[through].Store.Readiness.Reasons, static reason => reason.Code == "index-stalled");
+
+        store.Start(3 - through);
+        store.AwaitReady();
+        Assert.Null(AwaitSettled(store, People.Schema).Stall);
+    }
+
+    [Fact]
     public void Collections_AreRefused_UntilAnUpgradeIsFinalized()
     {
         using var store = new VirtualCluster(new() { Program = ProgramRelease.Oldest });

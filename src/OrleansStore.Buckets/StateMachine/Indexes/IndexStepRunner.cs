@@ -8,10 +8,9 @@ using OrleansStore.Indexes;
 namespace OrleansStore.Buckets.StateMachine.Indexes;
 
 /// <summary>Runs the commands that install, build and delete indexes, and those that pass claims between buckets.</summary>
-internal sealed class IndexStepRunner(IndexTable table, ClaimTable claims, IndexWriter writer)
+internal sealed class IndexStepRunner(IndexTable table, ClaimTable claims, IndexWriter writer, Revision revision)
 {
     // These bound how long one step delays the other writes of its bucket.
-    private const int MaxBuiltDocuments = 128;
     private const int MaxBuiltBytes = 256 * 1024;
     private const int MaxPurged = 512;
 
@@ -26,8 +25,8 @@ internal sealed class IndexStepRunner(IndexTable table, ClaimTable claims, Index
             case IndexStep.Update(var name, var expected, var state) when table.FindState(name).Version == expected:
                 table.PutState(name, state, now);
                 return [];
-            case IndexStep.Build(var name, var version) when table.FindCopy(name) is { } copy && copy.Version == version:
-                return Build(name, copy, () => new ClaimCheck(table, claims, locks, ClaimTicket.Of(transaction), now), now).Encode();
+            case IndexStep.Build(var name, var version, var limit) when table.FindCopy(name) is { } copy && copy.Version == version:
+                return Build(name, copy, limit, new ClaimCheck(table, claims, locks, ClaimTicket.Of(transaction), now), now).Encode();
             case IndexStep.Purge(var build):
                 return [(byte)(Purge(build) ? 1 : 0)];
 
@@ -69,7 +68,7 @@ internal sealed class IndexStepRunner(IndexTable table, ClaimTable claims, Index
         return keys.Count == MaxPurged;
     }
 
-    private BuildReport Build(ReadOnlyMemory<byte> name, CollectionCopy copy, Func<ClaimCheck> createCheck, WallTime now)
+    private BuildReport Build(ReadOnlyMemory<byte> name, CollectionCopy copy, int limit, ClaimCheck check, WallTime now)
     {
         var (key, prefix) = (IndexKeys.Of(IndexRecord.Progress, name.Span), CollectionName.DocumentsOf(name.Span));
         var building = copy with { Builds = copy.Builds.RemoveAll(static build => build.Phase != IndexPhase.Building) };
@@ -79,24 +78,23 @@ internal sealed class IndexStepRunner(IndexTable table, ClaimTable claims, Index
         var progress = table.Find(key) is { } stored && BuildProgress.Read(new FieldReader(stored)) is var earlier && builds.All(earlier.Builds.Contains)
             ? earlier
             : new BuildProgress(builds, prefix, []);
-        var check = createCheck();
         if (!progress.Next.IsEmpty)
         {
-            progress = BuildPage(building, KeyRange.Of(NamespaceId.Default, prefix, progress.Next), progress, check, now);
+            progress = BuildPage(building, KeyRange.Of(NamespaceId.Default, prefix, progress.Next), limit, progress, check, now);
             table.Put(key, progress.Write(new FieldWriter()).ToArray());
         }
 
         // Two tickets for one value would void each other, so the later document waits until the earlier one has the value.
         var visited = table.Reader.CountIn(KeyRange.Of(NamespaceId.Default, prefix, end: progress.Next));
-        return new BuildReport(progress, visited, [.. check.Needs.DistinctBy(static need => need.Entry.Claim.Digest)]);
+        return new BuildReport(progress, visited, [.. check.Needs.DistinctBy(static need => need.Entry.Claim.Digest)], revision);
     }
 
-    private BuildProgress BuildPage(CollectionCopy building, KeyRange documents, BuildProgress progress, ClaimCheck check, WallTime now)
+    private BuildProgress BuildPage(CollectionCopy building, KeyRange documents, int limit, BuildProgress progress, ClaimCheck check, WallTime now)
     {
         var (changes, bytes, entries, next) = (new List<DocumentChange>(), 0L, 0, ReadOnlyMemory<byte>.Empty);
         foreach (var record in table.Reader.Range(documents))
         {
-            if (changes.Count == MaxBuiltDocuments || bytes >= MaxBuiltBytes || entries >= IndexLimits.MaxGainedValues)
+            if (changes.Count == limit || bytes >= MaxBuiltBytes || entries >= IndexLimits.MaxGainedValues)
             {
                 next = record.Key;
                 break;

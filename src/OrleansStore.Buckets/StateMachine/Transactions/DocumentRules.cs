@@ -51,7 +51,8 @@ internal sealed class DocumentRules(BucketSettings settings, ChangeJournal journ
         return check.Run(transaction, succeeded, isPrepared, parts.Locks, now);
     }
 
-    public WriteResult RunStep(Transaction step) => new IndexStepRunner(table, claims, writer).Run(step, parts.Locks, journal.Time) is { } data
+    public WriteResult RunStep(Transaction step) =>
+        new IndexStepRunner(table, claims, writer, journal.Revision).Run(step, parts.Locks, journal.Time) is { } data
         ? new WriteResult(WriteStatus.Applied, journal.Revision) { IndexData = data }
         : new WriteResult(WriteStatus.PreconditionFailed, journal.Revision) { FailedGuard = 0 };
 }

@@ -24,9 +24,15 @@ internal sealed class BucketPass
     // The buckets that take a step at a time, unless the steps would compete with the writes of users for a nearby processor.
     private const int Width = 64;
 
+    // The documents of a step. A write that arrives during one waits for it, so they are few for a while after the pass has seen a write.
+    private const byte FewDocuments = 24;
+    private const byte ManyDocuments = 128;
+    private static readonly TimeSpan WriteMemory = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(500);
 
-    // After each large step, the others get as much time as it took, up to this.
+    // After each large step, the others get as much time as it took, within these limits.
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(20);
 
     private readonly KeyspaceIndexes _indexes;
@@ -34,6 +40,7 @@ internal sealed class BucketPass
     private readonly CollectionState _state;
     private readonly ScanRequest _documents;
     private List<Share> _shares;
+    private MonotonicTime? _sawWriteAt;
 
     public BucketPass(KeyspaceIndexes indexes, ReadOnlyMemory<byte> name, CollectionState state, PassKind kind)
     {
@@ -52,6 +59,8 @@ internal sealed class BucketPass
 
     /// <summary>The documents that a build has visited, as far as this pass has heard.</summary>
     public long Visited => _shares.Sum(static share => share.Report?.Visited ?? 0);
+
+    private bool HasWriters => _indexes.Environment.Now - _sawWriteAt < WriteMemory;
 
     /// <summary>Returns the first problems of a build. Both halves of a split report the earlier ones.</summary>
     public ImmutableArray<DocumentProblem> ProblemsOf(UInt128 build) => [.. _shares.SelectMany(static share => share.Report?.Progress.Problems ?? [])
@@ -81,7 +90,8 @@ internal sealed class BucketPass
 
             if (isPaced && !next[0].IsDone)
             {
-                await Task.Delay(TimeSpan.FromTicks(Math.Min((environment.Now - started).Ticks, MaxPause.Ticks)), environment.Time, cancellationToken);
+                var pause = Math.Clamp((environment.Now - started).Ticks, HasWriters ? MinPause.Ticks : 0, MaxPause.Ticks);
+                await Task.Delay(TimeSpan.FromTicks(pause), environment.Time, cancellationToken);
             }
         }
     }
@@ -114,13 +124,14 @@ internal sealed class BucketPass
 
     private async Task<bool> BuildAsync(Share share, StepSender steps)
     {
-        var step = new IndexStep.Build(_name, Version);
+        var step = new IndexStep.Build(_name, Version, steps.Environment.Client.Distance == TimeSpan.Zero && HasWriters ? FewDocuments : ManyDocuments);
         var report = BuildReport.Decode(await steps.SendAsync(share.Map, share.Bucket, step, share.Claims.Tickets) ?? throw Outdated());
         if (share.Report?.Progress.Next.Span.SequenceEqual(report.Progress.Next.Span) != true)
         {
             share.Claims = new ClaimRun();
         }
 
+        _sawWriteAt = share.Report is { } earlier && earlier.Revision != report.Revision ? steps.Environment.Now : _sawWriteAt;
         share.Report = report;
         if (!report.Needs.IsEmpty)
         {
