@@ -1,5 +1,4 @@
 using OrleansStore.Files.Contents;
-using OrleansStore.Files.Records;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service;
 using OrleansStore.Service.Routing.Calls;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
-using OrleansStore.Files.Records;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;

@@ -30,8 +30,9 @@ public sealed class TicketTests
         var first = _state.Write(1, With(TicketKind.Granted), Make.WithKey("put"));
 
         Assert.Equal(WriteStatus.Applied, first.Status);
-        Assert.All([Put, With(TicketKind.Taken)], attempt =>
-            Assert.Equal((WriteStatus.Applied, first.Revision), _state.Write(2, attempt, Make.WithKey("put")) is var again ? (again.Status, again.Revision) : default));
+        Assert.All(
+            [_state.Write(2, Put, Make.WithKey("put")), _state.Write(2, With(TicketKind.Taken), Make.WithKey("put"))],
+            again => Assert.Equal((WriteStatus.Applied, first.Revision), (again.Status, again.Revision)));
     }
 
     [Fact]

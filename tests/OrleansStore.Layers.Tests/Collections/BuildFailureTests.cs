@@ -49,7 +49,7 @@ public sealed class BuildFailureTests
         async Task MoreWritesAsync()
         {
             var goal = Volatile.Read(ref _puts) + 30;
-            await Until.TrueAsync("more puts are applied", () => Task.FromResult(work.Any(static each => each.IsCompleted) || Volatile.Read(ref _puts) >= goal));
+            await Until.TrueAsync("puts are applied", () => Task.FromResult(work.Any(static each => each.IsCompleted) || Volatile.Read(ref _puts) >= goal));
         }
     }
 
