@@ -16,7 +16,7 @@ internal enum TicketKind : byte
     Yielded = 3,
 }
 
-/// <summary>What a router has established about one value of one document. Tickets travel with a write, but are no part of its fingerprint.</summary>
+/// <summary>A router's evidence about one value of one document. Tickets travel with a write, but are no part of its fingerprint.</summary>
 /// <param name="Kind">The meaning.</param>
 /// <param name="Succeeded">Whether it holds for the first branch of the transaction, or else for the second.</param>
 /// <param name="Claim">The digest of the claim.</param>

@@ -4,7 +4,7 @@ using OrleansStore.Indexes;
 
 namespace OrleansStore.Buckets.Indexes;
 
-/// <summary>What a bucket reports of a claimant. The values are part of the wire format.</summary>
+/// <summary>The state of a claimant in the bucket of its document. The values are part of the wire format.</summary>
 [Flags]
 internal enum Standing : byte
 {
@@ -95,7 +95,7 @@ internal abstract record IndexStep
         protected override FieldWriter Write(FieldWriter writer) => writer.Number(PurgeKind).Id(BuildId);
     }
 
-    /// <summary>Adds claimants to claims that have no others. It returns the others, where there are any.</summary>
+    /// <summary>Adds claimants to claims that have no others. It returns the others, if there are any.</summary>
     /// <param name="Reserved">The claimants to add.</param>
     /// <param name="Ended">Claimants to remove first, because they lack the value and are fenced.</param>
     /// <param name="Passed">Claimants that stay but are no obstacle, because they are fenced and yield in the same transaction.</param>

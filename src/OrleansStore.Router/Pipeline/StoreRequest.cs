@@ -36,7 +36,7 @@ internal abstract class StoreRequest<TResult> : GuardedRequest
     /// <summary>Performs the request.</summary>
     public abstract ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken);
 
-    /// <summary>Returns a result without the parts that the caller may not see, where that is known only from the result.</summary>
+    /// <summary>Returns a result without the parts that the caller may not see, if that is known only from the result.</summary>
     public virtual TResult Mask(TResult result, KeyspaceRouter router, in RequestContext context) => result;
 
     /// <summary>Returns the value of the label <c>status</c> in metrics.</summary>

@@ -80,7 +80,7 @@ internal sealed class ClaimRun
                 Add(steps, TicketKind.Yielded, needed.Succeeded, own, rival: pending.Find(need => Share(need, own))!);
             }
 
-            // The time of a bucket stands still while it is ahead of the clocks, so the wait also ends by the local clock.
+            // The time of a bucket does not advance while it is ahead of the clocks, so the wait also ends by the local clock.
             var standings = await steps.RevokeAsync(written[false], steps.Environment.Now - started < grace ? grace : TimeSpan.Zero);
             ended = [.. standings.Where(static each => each.Standing == Standing.Fenced).Select(static each => each.Claimant)];
             foreach (var (holder, _) in standings.Where(static each => each.Standing.HasFlag(Standing.Holds)))

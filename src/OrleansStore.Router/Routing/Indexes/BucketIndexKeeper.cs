@@ -13,7 +13,7 @@ internal sealed class BucketIndexKeeper(KeyspaceIndexes indexes, BucketId bucket
     // The writer of a reserved value has this long before its claim is checked.
     private static readonly TimeSpan ClaimGrace = TimeSpan.FromSeconds(3);
 
-    // A stale claim harms nobody, so the tasks wait until there are enough for large batches.
+    // A stale claim refuses no write, so the tasks wait until there are enough for large batches.
     private static readonly TimeSpan ClaimDelay = TimeSpan.FromSeconds(10);
 
     private readonly SortedDictionary<StoreKey, CollectionKeeper> _collections = [];
