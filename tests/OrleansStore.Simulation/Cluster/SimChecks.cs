@@ -244,7 +244,11 @@ internal sealed partial class SimChecks
 
     /// <summary>Fails the run if a task fails.</summary>
     public void Supervise(Task task) => task.ContinueWith(
-        failed => _failure ??= $"a workload or a call has failed: {failed.Exception}",
+        failed =>
+        {
+            _violation ??= (failed.Exception!.InnerException as SimulationViolationException)?.Violation;
+            _failure ??= $"a workload or a call has failed: {failed.Exception}";
+        },
         CancellationToken.None,
         TaskContinuationOptions.OnlyOnFaulted,
         _cluster.World.Outside.Scheduler);

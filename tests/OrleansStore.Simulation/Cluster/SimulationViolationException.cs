@@ -13,8 +13,10 @@ internal sealed class SimulationViolationException : Exception
 
     /// <summary>A checker has found it.</summary>
     public SimulationViolationException(Violation violation)
-        : base(violation.ToString()) => Property = violation.Property;
+        : base(violation.ToString()) => Violation = violation;
+
+    public Violation? Violation { get; }
 
     /// <summary>What was broken, which names the checker that found it; null where none did.</summary>
-    public VerifiedProperty? Property { get; }
+    public VerifiedProperty? Property => Violation?.Property;
 }
