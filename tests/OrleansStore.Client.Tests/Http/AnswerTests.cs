@@ -93,6 +93,7 @@ public sealed class AnswerTests
             "range-too-large",
             "lease-ended", "lease-limit", "count-differs", "unsafe", "keyspace-not-found", "keyspace-differs", "keyspace-deleting", "quota-exceeded",
             "unauthenticated", "access-stale", "file-damaged", "checksum-mismatch", "file-changed", "upload-not-found", "invalid-part", "backup-damaged",
+            "duplicate-value", "invalid-document", "index-not-ready",
         ];
 
         Assert.Equal(Enum.GetValues<ErrorCode>().Where(code => (int)code < 100), names.Select(name => WireNames.ParseErrorCode(name)!.Value));

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Security.Claims;
+using OrleansStore.Indexes;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
@@ -30,7 +31,8 @@ public sealed class PipelineTests
         new DatacenterChange(DatacenterChangeKind.Drain, "dc2"), new OrderedTransaction([OrderedStep.Put(Key, default)]),
         KeyRange.Of(Key), ImmutableArray.Create(KeyRange.Of(Key)), ImmutableArray.Create(Key), new Revision(1),
         new SiloChange("dc9", SiloChangeKind.Drain, IsDryRun: false),
-        new LocalLease(TimeSpan.FromSeconds(30)),
+        new LocalLease(TimeSpan.FromSeconds(30)), new CollectionChange(), new IndexQuery("email"),
+        new IndexScan(IndexScanKind.Documents, Key.Bytes, 1, new IndexValues(new("email", [new(["email"], ValueKind.Text)], true, false))),
     ];
 
     public static TheoryData<string> RequestTypes => [.. typeof(StoreRouter).Assembly.GetTypes()

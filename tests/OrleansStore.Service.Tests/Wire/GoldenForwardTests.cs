@@ -240,7 +240,7 @@ public sealed class GoldenForwardTests
         CheckNumbers<WriteStatus>(
             "Applied PreconditionFailed NotLeader OutcomeUnknown NotFound RequestExpired IdempotencyMismatch Throttled NeverApplied Unavailable DiskFull "
                 + "MemoryFull NotUpgraded OutOfRange NotANumber " +
-            "RangeTooLarge LockLost LockHeld LeaseEnded LeaseLimit QuotaExceeded KeyspaceDeleting");
+            "RangeTooLarge LockLost LockHeld LeaseEnded LeaseLimit QuotaExceeded KeyspaceDeleting DuplicateValue InvalidDocument ClaimsNeeded");
     }
 
     private static void CheckNumbers<TEnum>(string names)
