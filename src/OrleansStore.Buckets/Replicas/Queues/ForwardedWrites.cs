@@ -19,8 +19,8 @@ internal sealed class ForwardedWrites(ReplicaClock clock, Responder responder, T
 
     public int Count => _waiting.Count;
 
-    /// <summary>Adds a request in place of an earlier attempt, which the leader may have answered without an entry.</summary>
-    /// <returns>False if the request has no id by which to find its entry.</returns>
+    /// <summary>Adds a request. One with tickets replaces the attempt before it, which the leader has answered with the claims that it needs.</summary>
+    /// <returns>False if the request has no id by which to find its entry, or is waiting already.</returns>
     public bool TryAdd(ulong token, BucketRequest request)
     {
         var command = request is WriteRequest write ? new TransactionCommand(WallTime.Zero, write.Identity, write.Transaction) : ((PartRequest)request).Command;
@@ -29,13 +29,12 @@ internal sealed class ForwardedWrites(ReplicaClock clock, Responder responder, T
             return false;
         }
 
-        if (_waiting.Remove(id, out var earlier))
+        if (request is WriteRequest { Transaction.Tickets: not null } && _waiting.Remove(id, out var earlier))
         {
             responder.Refuse(earlier.Token, earlier.Request, Refusal.Unavailable);
         }
 
-        _waiting.Add(id, (token, request, clock.Wall));
-        return true;
+        return _waiting.TryAdd(id, (token, request, clock.Wall));
     }
 
     /// <summary>Removes the request of the entry that was just applied, if the result is its answer.</summary>
