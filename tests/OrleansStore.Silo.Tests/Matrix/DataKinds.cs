@@ -30,6 +30,20 @@ internal static class DataKinds
                 {"then":[{"delete":{"key":"{{{item.Name}}}"}},{"delete":{"keyspace":"default","key":"{{{item.Name}}}"}}]}
                 """),
         },
+        new("document", "NamespaceId.Indexes")
+        {
+            Write = async (caller, item) =>
+            {
+                const string Index = """{"members":[{"path":["text"],"kind":"text"}],"unique":true}""";
+                await Until.TrueAsync(
+                    "the index is ready", async () => (await caller.AppAsync("PUT", $"collections/{item.Name}/indexes/text", Index))["state"] == "ready");
+                await caller.AppAsync("PUT", $"kv/{item.Name}/@doc/1", new { text = item.Content });
+            },
+            Read = async (caller, item) =>
+                (await caller.AppAsync("POST", $"collections/{item.Name}/query", new { index = "text", equal = new[] { item.Content } })).Json["items"]!
+                    .AsArray().SingleOrDefault()?["document"]!.ToJsonString(),
+            Delete = (caller, item) => caller.AppAsync("DELETE", $"kv/{item.Name}/@doc/1"),
+        },
         new("lock", "NamespaceId.System", "LockToken.Tag", "LockCheckpoint.Tag")
         {
             Write = async (caller, item) => item.Id = (await caller.AppAsync("POST", $"locks/{item.Name}", new { ttl = "1h" }))["lock"],

@@ -10,6 +10,7 @@ public sealed class MatrixTests
         kind            encrypt  rotate  restore  quota  file-quota  ttl  access  move  witness  async  refill  disk  inodes  memory  split
         record          x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
         transaction     x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
+        document        x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
         lock            x        x       H        C      F           L    x       x     x        x      x       x     x       x       x
         lease           N        N       H        C      F           L    x       x     x        x      x       x     x       x       x
         leased-record   x        x       x        x      F           L    x       x     x        x      x       x     x       x       x
