@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Client;
 using OrleansStore.Documents.Calls;
-using OrleansStore.Documents.Names;
+using OrleansStore.Names;
 using OrleansStore.Documents.Records;
 
 namespace OrleansStore.Documents;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using OrleansStore.Documents.Names;
+using OrleansStore.Names;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents;

@@ -7,6 +7,6 @@ namespace OrleansStore.Queues;
 /// <param name="Value">The value; the default if it cannot be read.</param>
 /// <param name="Json">The value as it is stored.</param>
 /// <param name="Attempts">The number of attempts.</param>
-/// <param name="Error">The type and message of the last exception, or another reason.</param>
+/// <param name="Error">The type and message of the last exception and of its causes, or another reason.</param>
 /// <param name="FailedAt">When the job became a dead letter.</param>
 public sealed record DeadLetter<T>(string Id, string? JobId, T? Value, string Json, int Attempts, string Error, DateTimeOffset FailedAt);

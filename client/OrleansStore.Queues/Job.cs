@@ -14,20 +14,23 @@ public sealed class Job<T>
     /// <summary>The value that was enqueued.</summary>
     public T Value { get; }
 
-    /// <summary>The id that the caller gave, or a generated one. It is the same in all attempts, so it can be an idempotency key.</summary>
-    public string Id => _claim.Record.Id;
+    /// <summary>The id that the caller gave, or a generated one. Several jobs can have the same one after each other.</summary>
+    public string Id => _claim.Job.Id;
+
+    /// <summary>Identifies this job. It is the same in all its attempts, so it can be an idempotency key.</summary>
+    public string Token => _claim.Job.Token;
 
     /// <summary>The number of this attempt, from 1.</summary>
-    public int Attempt => _claim.Record.Attempts;
+    public int Attempt => _claim.Job.Attempt;
 
     /// <summary>When the job was enqueued, by the clock of that caller.</summary>
-    public DateTimeOffset EnqueuedAt => _claim.Record.EnqueuedAt;
+    public DateTimeOffset EnqueuedAt => _claim.Job.EnqueuedAt;
 
     /// <summary>Completes the job in a transaction. The writes happen exactly once, however often the job is attempted.</summary>
     /// <param name="work">Reads and writes, as in <c>TransactAsync</c> on the store of the queue. It may run again, so it must have no other effects.</param>
     /// <param name="cancellationToken">Stops waiting for the result. The transaction may still take effect.</param>
     /// <exception cref="StoreException">
-    /// As for <c>TransactAsync</c>, or with <see cref="ErrorCode.LockLost"/> if another worker has taken the job. Let it leave the handler.
+    /// As for <c>TransactAsync</c>, or with <see cref="ErrorCode.LockLost"/> if the job was cancelled or taken over. Let it leave the handler.
     /// </exception>
     /// <exception cref="InvalidOperationException">The job is already complete.</exception>
     public Task CompleteAsync(Func<StoreTransaction, Task> work, CancellationToken cancellationToken = default)

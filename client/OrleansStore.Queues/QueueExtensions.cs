@@ -6,7 +6,8 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Client;
-using OrleansStore.Documents.Names;
+using OrleansStore.Contract.Jobs;
+using OrleansStore.Names;
 using OrleansStore.Queues.Records;
 using OrleansStore.Queues.Workers;
 
@@ -25,7 +26,8 @@ public static class QueueExtensions
     public static JobQueue<T> Queue<T>(this IStore store, string name, JsonTypeInfo<T> typeInfo, TimeProvider? clock = null)
     {
         ArgumentNullException.ThrowIfNull(store);
-        return new JobQueue<T>(new StoredQueue(store, new QueueKeys(name), clock ?? TimeProvider.System), typeInfo.ToValueSerializer());
+        _ = LayerName.ToPrefix(name);
+        return new JobQueue<T>(new StoredQueue(store, new QueueKeys(name), clock ?? TimeProvider.System), new JobValues<T>(typeInfo));
     }
 
     /// <summary>Returns a queue whose values are written by reflection, with the JSON options of the client.</summary>
@@ -77,6 +79,6 @@ public static class QueueExtensions
                 }
             },
             options is { Logger: not NullLogger } ? options : (options ?? new()) with { Logger = provider.GetRequiredService<ILogger<THandler>>() },
-            stopping)));
+            stopping), provider.GetService<IHostApplicationLifetime>()));
     }
 }

@@ -1,7 +1,4 @@
-using System.Buffers;
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using OrleansStore.Client;
 using OrleansStore.Queues.Records;
 
@@ -15,17 +12,17 @@ public sealed class QueueTransaction<T>
 
     private readonly StoreTransaction _round;
     private readonly StoredQueue _queue;
-    private readonly IValueSerializer<T> _serializer;
+    private readonly JobValues<T> _values;
     private readonly StoreTransaction _transaction;
 
-    internal QueueTransaction(StoredQueue queue, IValueSerializer<T> serializer, StoreTransaction transaction) =>
-        (_round, _queue, _serializer, _transaction) = (transaction, queue, serializer, transaction.In(queue.Store));
+    internal QueueTransaction(StoredQueue queue, JobValues<T> values, StoreTransaction transaction) =>
+        (_round, _queue, _values, _transaction) = (transaction, queue, values, transaction.In(queue.Store));
 
     /// <summary>Adds a job.</summary>
     /// <param name="value">The value. It is serialized at once, and its JSON has at most 128 KiB.</param>
     /// <param name="delay">How long the job waits before it is due, at most 100 years. A negative delay counts as none.</param>
     /// <exception cref="ArgumentException">The value or the delay is too large, or the round writes too many keys.</exception>
-    public void Enqueue(T value, TimeSpan delay = default) => _transaction.Then(Create(value, id: null, delay));
+    public void Enqueue(T value, TimeSpan delay = default) => _transaction.Then(_values.CreateJob(_queue, value, id: null, delay));
 
     /// <summary>Adds a job, unless one with the same id is waiting for its first attempt.</summary>
     /// <param name="value">The value. It is serialized at once, and its JSON has at most 128 KiB.</param>
@@ -36,13 +33,48 @@ public sealed class QueueTransaction<T>
     /// <exception cref="ArgumentException">The value, the delay or the id is too large, or the round writes too many keys.</exception>
     public async ValueTask<bool> EnqueueAsync(T value, TimeSpan delay = default, string? id = null, CancellationToken cancellationToken = default)
     {
-        var put = Create(value, id, delay);
+        var put = _values.CreateJob(_queue, value, id, delay);
         if (id is null)
         {
             _transaction.Then(put);
             return true;
         }
 
+        return await UseIdAsync(id, Add, cancellationToken).ConfigureAwait(false);
+
+        bool Add(StoreKey reservation, StoreKey? waiting)
+        {
+            if (waiting is null)
+            {
+                _transaction.Put(reservation, put.Key.Bytes, "text/plain; charset=utf-8", Timeout.InfiniteTimeSpan);
+                _transaction.Put(put.Key, put.Value, put.ContentType, Timeout.InfiniteTimeSpan);
+            }
+
+            return waiting is null;
+        }
+    }
+
+    /// <summary>Deletes the job with an id that waits for its first attempt. Returns false if there is none.</summary>
+    /// <remarks>If the round commits, that job has not started and never will.</remarks>
+    public ValueTask<bool> CancelAsync(string id, CancellationToken cancellationToken = default)
+    {
+        return UseIdAsync(id, Cancel, cancellationToken);
+
+        bool Cancel(StoreKey reservation, StoreKey? waiting)
+        {
+            if (waiting is { } key)
+            {
+                _transaction.Delete(reservation);
+                _transaction.Delete(key);
+            }
+
+            return waiting is not null;
+        }
+    }
+
+    /// <summary>Calls a function with the reservation of an id, and with the key of the job that holds it.</summary>
+    private async ValueTask<bool> UseIdAsync(string id, Func<StoreKey, StoreKey?, bool> use, CancellationToken cancellationToken)
+    {
         // Calls of one round may overlap. They read at once, and then take turns, so that each sees the reservations of the others.
         var (reservation, turn) = (_queue.Keys.Reservation(id), Turns.GetValue(_round, static _ => new SemaphoreSlim(1)));
         _ = await _transaction.GetAsync(reservation, cancellationToken).ConfigureAwait(false);
@@ -50,37 +82,13 @@ public sealed class QueueTransaction<T>
         try
         {
             // A reservation holds the key of its job, so it does not outlive a job that was deleted by hand.
-            if (await _transaction.GetAsync(reservation, cancellationToken).ConfigureAwait(false) is { Value.Length: > 0 and <= StoreLimits.MaxKeyBytes } held
-                && await _transaction.GetAsync(new StoreKey(NamespaceId.Default, held.Value), cancellationToken).ConfigureAwait(false) is not null)
-            {
-                return false;
-            }
-
-            _transaction.Put(reservation, put.Key.Bytes, "text/plain; charset=utf-8", Timeout.InfiniteTimeSpan);
-            _transaction.Then(put);
-            return true;
+            var held = await _transaction.GetAsync(reservation, cancellationToken).ConfigureAwait(false);
+            var key = held is null ? null : _queue.Keys.HolderOf(held.Value.Span);
+            return use(reservation, key is not null && await _transaction.GetAsync(key.Value, cancellationToken).ConfigureAwait(false) is not null ? key : null);
         }
         finally
         {
             turn.Release();
         }
-    }
-
-    private Operation Create(T value, string? id, TimeSpan delay)
-    {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, StoreLimits.MaxTimeToLive);
-        var buffer = new ArrayBufferWriter<byte>();
-        _serializer.Serialize(value, buffer);
-        if (buffer.WrittenCount > JobRecord.MaxValueBytes)
-        {
-            throw new ArgumentException(
-                $"The job has {buffer.WrittenCount} bytes, and the limit is {JobRecord.MaxValueBytes}. Store its data in a record or file.", nameof(value));
-        }
-
-        using var json = JsonDocument.Parse(buffer.WrittenMemory);
-        var now = _queue.Clock.GetUtcNow();
-        var trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } span ? span.Id : null;
-        return new JobRecord(id ?? Guid.NewGuid().ToString("N"), now, Attempts: 0, json.RootElement, trace, Reserves: id is null ? null : true)
-            .PutAt(QueueKeys.New(_queue.Keys.Waiting, delay > TimeSpan.Zero ? now + delay : now));
     }
 }

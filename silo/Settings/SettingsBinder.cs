@@ -242,6 +242,7 @@ internal sealed class SettingsBinder
             Backup = _facts.Backup,
             Encryption = _facts.Encryption,
             Buckets = _facts.Buckets,
+            Router = new() { CountsQueues = true },
         };
         return new EmbeddedSettings(engine, http);
     }

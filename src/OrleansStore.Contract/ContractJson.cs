@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Contract.Collections;
+using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Contract;
 
@@ -124,4 +125,9 @@ internal static class ContractJson
 [JsonSerializable(typeof(PageAnswer<UploadAnswer>))]
 [JsonSerializable(typeof(CollectionBody)), JsonSerializable(typeof(CollectionsAnswer)), JsonSerializable(typeof(DifferencesAnswer))]
 [JsonSerializable(typeof(QueryBody)), JsonSerializable(typeof(QueryAnswer))]
+[JsonSerializable(typeof(EnqueueBody)), JsonSerializable(typeof(EnqueueAnswer)), JsonSerializable(typeof(ClaimBody)), JsonSerializable(typeof(ClaimAnswer))]
+[JsonSerializable(typeof(ReceiptBody)), JsonSerializable(typeof(FailBody)), JsonSerializable(typeof(AttemptAnswer)), JsonSerializable(typeof(JobRecord))]
+[JsonSerializable(typeof(SelectionBody)), JsonSerializable(typeof(SelectionAnswer)), JsonSerializable(typeof(QueueQuery)), JsonSerializable(typeof(JobsAnswer))]
+[JsonSerializable(typeof(QueuesAnswer)), JsonSerializable(typeof(QueueAnswer))]
+[JsonSerializable(typeof(ScheduleBody)), JsonSerializable(typeof(SchedulesAnswer))]
 internal sealed partial class ContractContext : JsonSerializerContext;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using System.Text;
 
 namespace OrleansStore.Contract;
 
@@ -92,6 +93,11 @@ internal static class PercentEncoding
 
     /// <summary>Returns the number of characters that encode the bytes.</summary>
     public static int EncodedLength(ReadOnlySpan<byte> bytes) => bytes.Length + (HexDigitsPerByte * (bytes.Length - UnreservedCount(bytes)));
+
+    /// <summary>Encodes a name as one segment of a path, which no proxy can take for several or for a dot segment.</summary>
+    public static string EncodeSegment(string text) => text is "." or ".."
+        ? text.Replace(".", "%2E", StringComparison.Ordinal)
+        : Encode(Encoding.UTF8.GetBytes(text)).Replace("/", "%2F", StringComparison.Ordinal);
 
     /// <summary>Encodes bytes into a buffer of at least <see cref="EncodedLength"/> elements, and returns how many it wrote.</summary>
     /// <typeparam name="T"><see cref="byte"/> or <see cref="char"/>.</typeparam>

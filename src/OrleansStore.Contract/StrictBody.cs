@@ -6,21 +6,24 @@ namespace OrleansStore.Contract;
 /// <summary>Reads the body of a request, and rejects everything that its type does not declare.</summary>
 /// <remarks>
 /// The serializer's own messages name .NET types, and it accepts null for an optional member. So the structure of the body is checked first. The members of
-/// a request are numbers, booleans, strings, maps of strings, or arrays of strings or objects.
+/// a request are numbers, booleans, strings, maps of strings, arrays of strings or objects, or any JSON.
 /// </remarks>
 internal static class StrictBody
 {
     /// <summary>Reads a body. An empty body counts as an empty object.</summary>
     /// <exception cref="MalformedJsonException">The body is invalid.</exception>
-    public static T Read<T>(ReadOnlySpan<byte> body)
+    public static T Read<T>(ReadOnlySpan<byte> body) => (T)Read(body, ContractJson.TypeOf<T>(), StrictJson.DefaultDepth);
+
+    /// <inheritdoc cref="Read{T}"/>
+    public static object Read(ReadOnlySpan<byte> body, JsonTypeInfo type, int maxDepth)
     {
         body = body.IsEmpty ? "{}"u8 : body;
-        var json = new StrictJson(body);
-        CheckObject(ref json, ContractJson.TypeOf<T>());
+        var json = new StrictJson(body, maxDepth);
+        CheckObject(ref json, type);
         json.End();
         try
         {
-            return ContractJson.Read<T>(Utf8Text.WithoutMark(body));
+            return JsonSerializer.Deserialize(Utf8Text.WithoutMark(body), type)!;
         }
         catch (MalformedJsonException e) when (e.Path is ['$', .. var path])
         {
@@ -90,6 +93,7 @@ internal static class StrictBody
 
         _ = Type.GetTypeCode(type) switch
         {
+            _ when type == typeof(JsonElement) => json.ReadValue(),
             TypeCode.Boolean => (object)json.ReadBoolean(),
             _ when json.TokenType == JsonTokenType.String && member.CustomConverter is not null => json.ReadText(),
             TypeCode.Int32 => json.ReadNumber(max: int.MaxValue),

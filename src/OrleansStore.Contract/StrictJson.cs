@@ -8,7 +8,8 @@ namespace OrleansStore.Contract;
 /// <remarks>It rejects comments, trailing commas, unknown or repeated members, and anything after the value.</remarks>
 internal ref struct StrictJson
 {
-    private const int MaxDepth = 8;
+    public const int DefaultDepth = 8;
+
     private const int MaxQuotedNameLength = 40;
 
     private readonly List<string> _path = [];
@@ -16,10 +17,10 @@ internal ref struct StrictJson
 
     /// <summary>Begins to read.</summary>
     /// <param name="json">The text; UTF-8.</param>
-    public StrictJson(ReadOnlySpan<byte> json)
+    public StrictJson(ReadOnlySpan<byte> json, int maxDepth = DefaultDepth)
     {
         _reader = Utf8.IsValid(json)
-            ? new Utf8JsonReader(Utf8Text.WithoutMark(json), new JsonReaderOptions { MaxDepth = MaxDepth })
+            ? new Utf8JsonReader(Utf8Text.WithoutMark(json), new JsonReaderOptions { MaxDepth = maxDepth })
             : throw new MalformedJsonException("The text is not UTF-8. Encode it as UTF-8, and not as UTF-16 or in a code page.");
         Advance();
     }
@@ -125,7 +126,10 @@ internal ref struct StrictJson
     {
         try
         {
-            return JsonElement.ParseValue(ref _reader);
+            // The copy lets this reader find an error itself, and so know its depth.
+            var start = _reader;
+            _reader.Skip();
+            return JsonElement.ParseValue(ref start);
         }
         catch (JsonException e)
         {
@@ -139,7 +143,9 @@ internal ref struct StrictJson
     private static string Shorten(string name) => string.Concat(name.EnumerateRunes().Take(MaxQuotedNameLength));
 
     private readonly MalformedJsonException NotJson(JsonException e) =>
-        Error($"The text is not JSON: there is an error in line {e.LineNumber + 1}, byte {e.BytePositionInLine + 1}.");
+        _reader.CurrentDepth + 1 >= _reader.CurrentState.Options.MaxDepth
+            ? Error($"The text is nested more than {_reader.CurrentState.Options.MaxDepth} levels deep, or is not JSON.")
+            : Error($"The text is not JSON: there is an error in line {e.LineNumber + 1}, byte {e.BytePositionInLine + 1}.");
 
     private bool MoveNext(bool isFirst)
     {

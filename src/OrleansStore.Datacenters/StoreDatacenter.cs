@@ -17,6 +17,7 @@ using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Status;
 using OrleansStore.Service.Work;
 using OrleansStore.Storage;
@@ -479,6 +480,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
         _damage.StartScrub();
         _growth = [Balancer.Start(_work), _splitUpkeep.Start(_work), _spaceDoubling.Start(_work), _voteUpkeep.Start(_work)];
+        _ = _router.DefaultKeyspace.Options.CountsQueues ? new QueueCensus(_router.DefaultKeyspace.Directory).Start(_work) : null;
         new StorageUpkeep(storage, _home, _uplink, Files.Watch, () => _silo.Placement.Topology).Start(_work);
         new DatacenterMembership(_silo, _uplink, Files.Keeping, _work, _logger).Start();
     }

@@ -12,6 +12,7 @@ using OrleansStore.Http.Locks;
 using OrleansStore.Http.Metrics;
 using OrleansStore.Http.OpenApi;
 using OrleansStore.Http.Outcomes;
+using OrleansStore.Http.Queues;
 using OrleansStore.Http.Routing;
 using OrleansStore.Http.Scans;
 using OrleansStore.Http.Transactions;
@@ -34,6 +35,7 @@ internal static class StoreRoutes
         FileRoutes.Map(data with { Tag = "files" });
         MapTransactions(data with { Tag = "transactions" });
         CollectionRoutes.Map(data with { Tag = "collections" });
+        QueueRoutes.Map(data with { Tag = "queues" }, stopping);
         MapLocks(data with { Tag = "locks" });
         MapLeases(data with { Tag = "leases" });
         ServiceRoutes.Map(api with { Tag = "services" }, stopping);

@@ -29,6 +29,9 @@ public readonly record struct RequestContext(TimeSpan Timeout, ClaimsPrincipal P
     /// <summary>Whether a transaction over several buckets ends after the votes even if a second round could give it a revision.</summary>
     internal bool OmitsRevision { get; init; }
 
+    /// <summary>Whether a write only moves or ends jobs. It is exempt from the quota of bytes, so that a full queue can be drained.</summary>
+    internal bool MovesJobs { get; init; }
+
     /// <summary>Whether the caller will validate a get, so that the nearest replica may serve it if that saves a long round trip.</summary>
     internal bool PrefersNearby { get; init; }
 

@@ -6,7 +6,7 @@ internal static class DependencyRule
     private const string Prefix = "OrleansStore.";
 
     private static readonly string[] Cores = ["Abstractions", "Consensus", "Placement"];
-    private static readonly string[] UpToRouter = [.. Cores, "Storage", "Buckets", "Replicas", "Router"];
+    private static readonly string[] UpToRouter = [.. Cores, "Contract", "Storage", "Buckets", "Replicas", "Router"];
     private static readonly string[] UpToFiles = [.. UpToRouter, "Files"];
     private static readonly string[] UpToBackup = [.. UpToFiles, "Archive", "Backup"];
 
@@ -20,7 +20,7 @@ internal static class DependencyRule
         ["Storage"] = Cores,
         ["Buckets"] = Cores,
         ["Replicas"] = [.. Cores, "Storage", "Buckets"],
-        ["Router"] = [.. Cores, "Storage", "Buckets", "Replicas"],
+        ["Router"] = [.. Cores, "Contract", "Storage", "Buckets", "Replicas"],
         ["Files"] = UpToRouter,
         ["Discovery"] = UpToRouter,
         ["Archive"] = ["Abstractions", "Contract", "Storage"],
@@ -28,19 +28,19 @@ internal static class DependencyRule
         ["Datacenters"] = UpToBackup,
         ["Embedded"] = [.. UpToBackup, "Datacenters"],
         ["Grains"] = [.. UpToBackup, "Datacenters", "Grains.Abstractions"],
-        ["Http"] = [.. UpToBackup, "Contract", "Discovery"],
+        ["Http"] = [.. UpToBackup, "Discovery"],
         ["Etcd"] = [.. UpToBackup, "Http"],
         ["S3"] = [.. UpToBackup, "Http"],
         ["Consul"] = [.. UpToBackup, "Discovery", "Http"],
         ["Grains.Abstractions"] = ["Abstractions"],
         ["Silo"] = [.. UpToBackup, "Consul", "Datacenters", "Discovery", "Embedded", "Etcd", "Grains", "Grains.Abstractions", "Http", "S3", "Verification"],
         ["Client"] = ["Abstractions", "Contract", "Grains.Abstractions"],
-        ["Client.Orleans"] = ["Abstractions", "Client", "Grains.Abstractions"],
+        ["Client.Orleans"] = ["Abstractions", "Client", "Contract", "Grains.Abstractions"],
         ["Orleans"] = ["Abstractions", "Client", "Client.Orleans"],
         ["Extensions"] = ["Abstractions", "Client"],
         ["DistributedLock"] = ["Abstractions", "Client"],
         ["Documents"] = ["Abstractions", "Client"],
-        ["Queues"] = ["Abstractions", "Client"],
+        ["Queues"] = ["Abstractions", "Client", "Contract"],
         ["Testing"] = [.. UpToFiles, "Datacenters", "Http", "Client"],
         ["Aspire.Hosting"] = [],
 

@@ -1,3 +1,6 @@
+using OrleansStore.Client.Pipeline;
+using OrleansStore.Contract.Jobs;
+
 namespace OrleansStore.Layers.Tests;
 
 [Trait("Category", "Integration")]
@@ -25,6 +28,13 @@ public sealed class AccessTests
             Assert.Equal(ErrorCode.Forbidden, (await Assert.ThrowsAsync<StoreException>(async () => await view.DeleteAsync("1"))).Code);
             var refused = await Assert.ThrowsAsync<StoreException>(() => reader.Queue<string>("jobs").ProcessAsync((_, _) => Task.CompletedTask));
             Assert.Equal(ErrorCode.Forbidden, refused.Code);
+
+            // Neither the list nor its cursor shows the queues of others.
+            await fixture.Administrator.Queue<string>("secret").EnqueueAsync("x");
+            var list = new QueueCall(QueueAction.ListQueues, "", new QueueQuery(Limit: 1));
+            var (own, all) = (await reader.CallQueueAsync<QueuesAnswer>(list, default), await fixture.Administrator.CallQueueAsync<QueuesAnswer>(list, default));
+            Assert.Equal(("jobs", null, "secret"), (Assert.Single(own.Items), own.Next, all.Next));
+            Assert.Equal(ErrorCode.Forbidden, (await Assert.ThrowsAsync<StoreException>(async () => await writer.Queue<int>("secret").GetStatisticsAsync())).Code);
         }
         finally
         {

@@ -32,6 +32,7 @@ public sealed class FailureTests
         await writers;
 
         await AssertEachVisitedOnceAsync(stores[0], _signups);
+        await Assert.ThrowsAsync<ArgumentException>(async () => await stores[0].Queue<string>("visits").ScheduleAsync("a", "no cron", ""));
         await working.CancelAsync();
         await Task.WhenAll(workers);
     }

@@ -5,6 +5,7 @@ using OrleansStore.Client.Http.Requests;
 using OrleansStore.Client.Http.Watches;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
+using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Client.Http;
 
@@ -43,6 +44,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         Request.Collection change => change.Return<T>(environment.RunAsync(CollectionCalls.Change(change), timeout: null, cancellationToken)),
         Request.ListCollections list => list.Return<T>(environment.RunAsync(CollectionCalls.List(list), timeout: null, cancellationToken)),
         Request.VerifyIndex verify => verify.Return<T>(environment.RunAsync(CollectionCalls.Verify(verify), timeout: null, cancellationToken)),
+        Request.Queue queue => queue.Return<T>(CallQueueAsync(queue.Call, cancellationToken)),
         Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
         Request.KeepLock keep => keep.Return<T>(environment.KeepAliveAsync(LockCalls.Keep(keep.Token), keep.Timeout, cancellationToken)),
         Request.ReleaseLock release => release.Return<T>(ReleaseLockAsync(release, cancellationToken)),
@@ -67,6 +69,9 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
             (cursor, end) => environment.RunAsync(LeaseCalls.List(cursor), timeout: null, end), keepsContext: false, cancellationToken),
         _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
     };
+
+    private ValueTask<byte[]> CallQueueAsync(QueueCall call, CancellationToken cancellationToken) => environment.RunAsync(
+        new QueueHttpCall(call, environment.Retries.CreateKey()) { NewFeature = "queues", WorkTime = call.Wait }, timeout: null, cancellationToken);
 
     private ValueTask<WriteOutcome> CommitAsync(Request.Commit commit, CancellationToken cancellationToken)
     {

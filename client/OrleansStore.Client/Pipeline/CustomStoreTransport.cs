@@ -26,8 +26,8 @@ internal sealed class CustomStoreTransport(IStore store) : ITransport
         Request.KeepLeases keep => keep.Return<T>(Leases.KeepLeasesAsync(keep.Leases, keep.Timeout, cancellationToken)),
         Request.FindLease find => find.Return<T>(Leases.FindLeaseAsync(find.Lease, find.Timeout, cancellationToken)),
         Request.RevokeLease revoke => revoke.Return<T>(Leases.EndLeaseAsync(revoke.Lease, revoke.Timeout, cancellationToken)),
-        Request.Collection => throw new NotSupportedException(
-            $"{store.GetType().Name} does not support collections. Open them on a store of this library, or on a view of one."),
+        Request.Collection or Request.Queue => throw new NotSupportedException(
+            $"{store.GetType().Name} does not support collections or queues. Open them on a store of this library, or on a view of one."),
         _ => throw new NotSupportedException($"{store.GetType().Name} does not support the request {request.GetType().Name}."),
     };
 

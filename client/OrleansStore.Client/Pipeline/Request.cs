@@ -63,6 +63,9 @@ internal static class Request
 
     public sealed record VerifyIndex(string Name, string Index, string? Cursor) : UnaryRequest<IndexDifferences>;
 
+    // The result is the JSON of the answer.
+    public sealed record Queue(Contract.Jobs.QueueCall Call) : UnaryRequest<byte[]>;
+
     // Locks
     public sealed record TakeLock(StoreKey Name, LockOptions Options, bool Waits, TimeSpan? Timeout) : UnaryRequest<LockPlace?>;
 

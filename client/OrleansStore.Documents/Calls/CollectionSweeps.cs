@@ -1,6 +1,6 @@
 using System.Runtime.ExceptionServices;
 using OrleansStore.Client;
-using OrleansStore.Documents.Names;
+using OrleansStore.Names;
 using OrleansStore.Documents.Records;
 using OrleansStore.Indexes;
 

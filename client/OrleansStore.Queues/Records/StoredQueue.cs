@@ -1,70 +1,61 @@
-using System.Collections.Immutable;
 using OrleansStore.Client;
+using OrleansStore.Client.Pipeline;
+using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Queues.Records;
 
 /// <summary>A queue in one view of a store. Safe for concurrent use.</summary>
+/// <param name="Store">The view.</param>
+/// <param name="Keys">The keys, as the view names them. The operations of the server use those of the keyspace.</param>
+/// <param name="Clock">The clock for the times of jobs and for all waits.</param>
 internal sealed record StoredQueue(IStore Store, QueueKeys Keys, TimeProvider Clock)
 {
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>Reads a job from the nearest replica if that has it.</summary>
-    public async ValueTask<StoreItem?> ReadAsync(StoreKey key, CancellationToken cancellationToken) =>
-        await Store.GetAsync(key, ReadOptions.Eventual, cancellationToken).ConfigureAwait(false)
-        ?? await Store.GetAsync(key, cancellationToken).ConfigureAwait(false);
+    // It keeps the order of jobs that one process enqueues at the same reading of its clock.
+    private static int _sequence;
 
-    /// <summary>Deletes a job's key together with other writes. Returns false if the key is gone; then nothing is written.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="writes">The other writes.</param>
-    /// <param name="retries">Whether to repeat the move if the store is unavailable. An unknown outcome is always settled.</param>
-    /// <param name="giveUp">Ends the repetitions, but no request.</param>
-    /// <exception cref="StoreException">The move was refused, or the store stayed unavailable.</exception>
-    public async Task<bool> TryMoveAsync(StoreKey key, ImmutableArray<Operation> writes, bool retries, CancellationToken giveUp)
+    public WallTime Now => QueueKeys.ToWall(Clock.GetUtcNow());
+
+    /// <summary>The time that replaces the server's; null unless the program has a clock of its own.</summary>
+    public WallTime? OwnTime => Clock == TimeProvider.System ? null : Now;
+
+    public StoreKey CreateKey(DateTimeOffset due, string token) =>
+        QueueKeys.JobAt(Keys.Waiting, due, FormattableString.Invariant($"{Interlocked.Increment(ref _sequence):x8}"), token);
+
+    public StoreKey ToView(StoreKey key) => StorePlace.Of(Store).Localize(key);
+
+    public StoreKey ToKeyspace(StoreKey key) => StorePlace.Of(Store).Namespace?.Qualify(key) ?? key;
+
+    /// <exception cref="ArgumentException">The server has refused an argument.</exception>
+    public async ValueTask<TAnswer> CallAsync<TAnswer>(QueueAction action, object body, CancellationToken cancellationToken, string schedule = "")
     {
-        var move = new Transaction([Guard.Exists(key)], [Operation.Delete(key), .. writes], StoreLimits.MaxValueBytes);
-        RequestId? unsettled = null;
-        while (true)
+        try
         {
-            try
-            {
-                if (unsettled is not { } id)
-                {
-                    return await Store.CommitAsync(move, new WriteOptions { OmitRevision = true }, CancellationToken.None).ConfigureAwait(false)
-                        is WriteOutcome.Applied;
-                }
+            return await Store.CallQueueAsync<TAnswer>(new QueueCall(action, Keys.Name, body, schedule), cancellationToken).ConfigureAwait(false);
+        }
+        catch (StoreException error) when (error.Code == ErrorCode.BadRequest)
+        {
+            throw new ArgumentException(error.Message, error);
+        }
+    }
 
-                var settled = await Store.GetOutcomeAsync(key, id, options: null, CancellationToken.None).ConfigureAwait(false);
-                if (settled.Status != OutcomeStatus.NeverApplied)
-                {
-                    return settled.Status == OutcomeStatus.Applied || (settled.Status == OutcomeStatus.Expired && writes is [var put, ..]
-                        && await Store.GetAsync(put.Key, CancellationToken.None).ConfigureAwait(false) is not null);
-                }
-
-                unsettled = null;
-                throw new StoreException(ErrorCode.Unavailable, "The store did not answer in time, and the job has not moved.", isTransient: true);
-            }
-            catch (OutcomeUnknownException unknown)
-            {
-                unsettled = unknown.RequestId;
-            }
-            catch (StoreException error) when (error.IsTransient && (retries || unsettled is not null) && !giveUp.IsCancellationRequested)
-            {
-                await Task.Delay(RetryDelay, Clock, giveUp).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
+    /// <summary>Changes one job or schedule. Returns false if it does not exist.</summary>
+    public async ValueTask<bool> TryChangeAsync(QueueAction action, object body, CancellationToken cancellationToken, string schedule = "")
+    {
+        try
+        {
+            return (await CallAsync<SelectionAnswer>(action, body, cancellationToken, schedule).ConfigureAwait(false)).Count > 0;
+        }
+        catch (StoreException error) when (error.Code == ErrorCode.NotFound)
+        {
+            return false;
         }
     }
 
     public async ValueTask<QueueStatistics> GetStatisticsAsync(CancellationToken cancellationToken)
     {
-        var counts = await Task.WhenAll(new[] { Keys.Waiting, Keys.Running, Keys.Dead }.Select(prefix => Store.CountAsync(prefix, cancellationToken).AsTask()))
-            .ConfigureAwait(false);
-        var age = TimeSpan.Zero;
-        await foreach (var first in Store.ScanAsync(ScanOptions.OfPrefix(Keys.Waiting) with { Limit = 1, IncludeValues = false }, cancellationToken)
-            .ConfigureAwait(false))
-        {
-            age = Clock.GetUtcNow() - QueueKeys.TimeOf(Keys.Waiting, first.Key);
-        }
-
-        return new QueueStatistics(counts[0].Count, counts[1].Count, counts[2].Count, age > TimeSpan.Zero ? age : TimeSpan.Zero);
+        var counts = await CallAsync<QueueAnswer>(QueueAction.Count, new QueueQuery(Now: OwnTime), cancellationToken).ConfigureAwait(false);
+        return new QueueStatistics(counts.Due + counts.Delayed, counts.Running, counts.Dead, counts.OldestAge);
     }
 }

@@ -1,142 +1,121 @@
-using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Client;
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Queues.Records;
 
 namespace OrleansStore.Queues.Workers;
 
-/// <summary>A worker's hold on a job: a key below <c>running/</c> with the time at which another worker may take the job. Safe for concurrent use.</summary>
-/// <remarks>
-/// Every way to end or take over a claim deletes that key on the condition that it exists, so only one of them commits. No clock takes part in that.
-/// </remarks>
-internal sealed class Claim(StoredQueue queue, JobRecord record, TimeSpan timeout) : IDisposable
+/// <summary>A worker's hold on a job. Safe for concurrent use.</summary>
+/// <remarks>Every way to end or take over a claim deletes its key on the condition that it exists, so only one of them commits.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and a handler that has exceeded its time limit may still use it.")]
+internal sealed class Claim(StoredQueue queue, ClaimedJob job, WorkerOptions options)
 {
-    // It is held while a write may change the key.
-    private readonly SemaphoreSlim _turn = new(1);
-    private readonly CancellationTokenSource _lost = new(Timeout.InfiniteTimeSpan, queue.Clock);
-    private StoreKey _key;
-    private long _renewedAt;
-    private volatile bool _isEnded;
+    private readonly CancellationTokenSource _cancellation = new();
+    private long _renewedAt = queue.Clock.GetTimestamp();
+    private volatile int _completions;
+    private volatile bool _isCompleted;
 
-    public JobRecord Record => record;
+    public ClaimedJob Job => job;
 
-    /// <summary>Cancelled when another worker has the job, or may take it.</summary>
-    public CancellationToken Lost => _lost.Token;
+    /// <summary>The token of the handler.</summary>
+    public CancellationToken Cancellation => _cancellation.Token;
 
-    public bool IsEnded => _isEnded;
+    public bool IsCompleted => _isCompleted;
 
-    /// <summary>Takes the job at a key. Returns false if it is gone.</summary>
-    public async Task<bool> TryStartAsync(StoreKey key, ImmutableArray<Operation> writes)
-    {
-        _key = key;
-        _lost.CancelAfter(timeout);
-        return await TryExtendAsync(writes, retries: false).ConfigureAwait(false);
-    }
+    /// <summary>Cancels the handler. Its callbacks do not run on the calling thread.</summary>
+    public void Cancel() => _ = _cancellation.CancelAsync();
 
-    /// <summary>Renews the claim after each third of its timeout, until it has ended or is lost.</summary>
+    /// <summary>Renews the claim after each third of its timeout. It cancels the handler when another worker has the job, or may take it.</summary>
     public async Task KeepAsync(CancellationToken stop)
     {
+        var (timeout, clock) = (options.VisibilityTimeout, queue.Clock);
+        using var expiry = clock.CreateTimer(_ => CancelUnlessCompleted(), state: null, TimeUntil(timeout), Timeout.InfiniteTimeSpan);
         while (true)
         {
             // The second look at the clock covers a jump since the first.
-            var renewal = Task.Delay(TimeUntilRenewal(), queue.Clock, stop);
-            await (TimeUntilRenewal() > TimeSpan.Zero ? renewal : Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+            var pause = Task.Delay(TimeUntil(timeout / 3), clock, stop);
+            await (TimeUntil(timeout / 3) > TimeSpan.Zero ? pause : Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stop.IsCancellationRequested || _isCompleted)
+            {
+                return;
+            }
+
             try
             {
-                if (stop.IsCancellationRequested || _isEnded)
+                var sentAt = clock.GetTimestamp();
+                await queue.CallAsync<AttemptAnswer>(QueueAction.Renew, new ReceiptBody(job.Key, queue.OwnTime), stop).ConfigureAwait(false);
+                _renewedAt = sentAt;
+                expiry.Change(TimeUntil(timeout), Timeout.InfiniteTimeSpan);
+                continue;
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (StoreException error) when (error.Code != ErrorCode.LockLost)
+            {
+                options.Logger.RenewalFailed(error, job.Id, queue.Keys.Name);
+            }
+            catch (StoreException)
+            {
+                // If the handler's own completion may have removed the key, its result decides.
+                if (_completions == 0)
                 {
+                    CancelUnlessCompleted();
                     return;
                 }
-
-                if (!await TryExtendAsync([], retries: true).ConfigureAwait(false))
-                {
-                    break;
-                }
             }
-            finally
-            {
-                _turn.Release();
-            }
-        }
 
-        await _lost.CancelAsync().ConfigureAwait(false);
-    }
-
-    /// <summary>Removes the job together with other writes. Returns false if the claim was lost.</summary>
-    public async Task<bool> TryEndAsync(ImmutableArray<Operation> writes)
-    {
-        using var giveUp = new CancellationTokenSource(timeout, queue.Clock);
-        await _turn.WaitAsync().ConfigureAwait(false);
-        try
-        {
-            return _isEnded = _isEnded || await queue.TryMoveAsync(_key, writes, retries: true, giveUp.Token).ConfigureAwait(false);
-        }
-        finally
-        {
-            _turn.Release();
+            await Task.Delay(timeout / 10, clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    /// <summary>Removes the job in a transaction of the handler. Renewals continue while its function runs, and pause only for the commit.</summary>
+    /// <summary>Removes the job in a transaction of the handler.</summary>
     public async Task CompleteAsync(Func<StoreTransaction, ValueTask> work, CancellationToken cancellationToken)
     {
-        var hasTurn = false;
+        var (key, isCommitting) = (queue.ToView(job.Key), false);
         try
         {
             await queue.Store.TransactAsync(
                 async transaction =>
                 {
-                    ReleaseTurn();
+                    EndCommit();
                     await work(transaction).ConfigureAwait(false);
-                    await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
-                    hasTurn = true;
-                    transaction.When(_isEnded ? throw new InvalidOperationException("The job has already ended. Nothing was written.") : Guard.Exists(_key));
-                    transaction.Delete(_key);
+                    transaction.When(_isCompleted ? throw new InvalidOperationException("The job has already ended. Nothing was written.") : Guard.Exists(key));
+                    transaction.Delete(key);
+                    isCommitting = Interlocked.Increment(ref _completions) > 0;
                 },
                 cancellationToken).ConfigureAwait(false);
-            _isEnded = true;
-            _lost.CancelAfter(Timeout.InfiniteTimeSpan);
+            _isCompleted = true;
         }
-        catch (StoreException error) when (error.Code == ErrorCode.PreconditionFailed && hasTurn)
+        catch (StoreException error) when (error.Code == ErrorCode.PreconditionFailed && isCommitting)
         {
-            if (await queue.Store.GetAsync(_key, cancellationToken).ConfigureAwait(false) is not null)
+            if (await queue.Store.GetAsync(key, cancellationToken).ConfigureAwait(false) is not null)
             {
                 throw;
             }
 
-            throw new StoreException(ErrorCode.LockLost, $"This worker no longer has the job '{record.Id}'. Nothing was written.", innerException: error);
+            throw new StoreException(ErrorCode.LockLost, $"This worker no longer has the job '{job.Id}'. Nothing was written.", innerException: error);
         }
         finally
         {
-            ReleaseTurn();
+            EndCommit();
         }
 
-        void ReleaseTurn()
+        void EndCommit()
         {
-            if (hasTurn)
-            {
-                hasTurn = false;
-                _turn.Release();
-            }
+            Interlocked.Add(ref _completions, isCommitting ? -1 : 0);
+            isCommitting = false;
         }
     }
 
-    // The semaphore holds no resource, and a job that outlives its handler must still get the error above.
-    public void Dispose() => _lost.Dispose();
-
-    private TimeSpan TimeUntilRenewal() => TimeSpan.FromTicks(Math.Max(0, ((timeout / 3) - queue.Clock.GetElapsedTime(_renewedAt)).Ticks));
-
-    private async Task<bool> TryExtendAsync(ImmutableArray<Operation> writes, bool retries)
+    private void CancelUnlessCompleted()
     {
-        var (sentAt, next) = (queue.Clock.GetTimestamp(), QueueKeys.New(queue.Keys.Running, queue.Clock.GetUtcNow() + timeout));
-        if (!await queue.TryMoveAsync(_key, [record.PutAt(next), .. writes], retries, Lost).ConfigureAwait(false))
+        if (!_isCompleted)
         {
-            return false;
+            Cancel();
         }
-
-        (_key, _renewedAt) = (next, sentAt);
-        var left = timeout - queue.Clock.GetElapsedTime(sentAt);
-        _lost.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
-        return true;
     }
+
+    private TimeSpan TimeUntil(TimeSpan sinceRenewal) => TimeSpan.FromTicks(Math.Max(0, (sinceRenewal - queue.Clock.GetElapsedTime(_renewedAt)).Ticks));
 }

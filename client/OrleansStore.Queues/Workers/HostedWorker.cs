@@ -3,7 +3,23 @@ using Microsoft.Extensions.Hosting;
 namespace OrleansStore.Queues.Workers;
 
 /// <summary>Runs a worker for the lifetime of a host.</summary>
-internal sealed class HostedWorker(Func<CancellationToken, Task> run) : BackgroundService
+/// <param name="run">Runs the worker.</param>
+/// <param name="lifetime">The lifetime of the host; null in a container without one.</param>
+internal sealed class HostedWorker(Func<CancellationToken, Task> run, IHostApplicationLifetime? lifetime) : BackgroundService
 {
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => run(stoppingToken);
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // A host stops its services one after the other, and no worker should start jobs while another waits for its handlers.
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lifetime?.ApplicationStopping ?? CancellationToken.None);
+        try
+        {
+            await run(stop.Token).ConfigureAwait(false);
+        }
+        catch (Exception) when (Environment.ExitCode == 0)
+        {
+            // The host stops because of the exception, but would report success to its supervisor.
+            Environment.ExitCode = 1;
+            throw;
+        }
+    }
 }

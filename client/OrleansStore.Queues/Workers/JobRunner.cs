@@ -1,53 +1,54 @@
 using System.Diagnostics;
-using System.Text;
-using OrleansStore.Client;
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Queues.Records;
 
 namespace OrleansStore.Queues.Workers;
 
-/// <summary>Makes one attempt at a job: claims it, runs the handler, and completes, postpones, releases or buries it. Safe for concurrent use.</summary>
+/// <summary>Makes one attempt at a claimed job: runs the handler, and completes, fails or releases the job. Safe for concurrent use.</summary>
 internal sealed class JobRunner(StoredQueue queue, WorkerOptions options, Func<Claim, CancellationToken, Task> handler)
 {
-    /// <summary>Returns whether the handler ran. Its exceptions end here.</summary>
-    /// <exception cref="StoreException">The job could not be moved. It is still in the queue.</exception>
-    public async Task<bool> RunAsync(StoreKey key, CancellationToken stopping)
+    private const int MaxCauses = 8;
+
+    /// <summary>Runs the attempt. The exceptions of the handler end here.</summary>
+    /// <exception cref="StoreException">The attempt could not be ended. The job runs again when its claim has expired.</exception>
+    public async Task RunAsync(ClaimedJob job, CancellationToken stopping)
     {
-        if (await queue.ReadAsync(key, stopping).ConfigureAwait(false) is not { } item)
+        var claim = new Claim(queue, job, options);
+        using var span = QueueTelemetry.StartProcessing(queue.Keys.Name, job);
+        var failure = await HandleAsync(claim, stopping).ConfigureAwait(false);
+        span?.SetStatus(failure is null ? ActivityStatusCode.Unset : ActivityStatusCode.Error, failure?.GetType().Name);
+        var isReleased = failure is OperationCanceledException && stopping.IsCancellationRequested;
+        if (failure is not null && !isReleased)
         {
-            return false;
+            options.Logger.AttemptFailed(failure, job.Attempt, options.MaxAttempts, job.Id, queue.Keys.Name);
         }
 
-        var record = JobRecord.TryParse(item);
-        if (record is null || (record.Attempts >= options.MaxAttempts && key.Bytes.Span.StartsWith(Encoding.UTF8.GetBytes(queue.Keys.Running))))
+        QueueTelemetry.CountAttempt(queue.Keys.Name, claim.IsCompleted ? "completed" : await EndAsync(claim, failure, isReleased).ConfigureAwait(false));
+    }
+
+    /// <summary>Describes an exception and its causes, each of which gets a share of the space for the error.</summary>
+    private static string Describe(Exception failure)
+    {
+        List<string> causes = [];
+        for (var cause = failure; cause is not null && causes.Count < MaxCauses; cause = cause.InnerException)
         {
-            await BuryAsync(item, record, stopping).ConfigureAwait(false);
-            return false;
+            causes.Add($"{cause.GetType().Name}: {cause.Message}");
         }
 
-        using var claim = new Claim(queue, record with { Attempts = record.Attempts + 1, Reserves = null }, options.VisibilityTimeout);
-        var isClaimed = await claim.TryStartAsync(key, record.Reserves == true ? [Operation.Delete(queue.Keys.Reservation(record.Id))] : [])
-            .ConfigureAwait(false);
-        QueueTelemetry.CountClaim(queue.Keys.Name, isClaimed);
-        if (isClaimed)
-        {
-            using var span = QueueTelemetry.StartProcessing(queue.Keys.Name, claim.Record);
-            var failure = await HandleAsync(claim, stopping).ConfigureAwait(false);
-            span?.SetStatus(failure is null ? ActivityStatusCode.Unset : ActivityStatusCode.Error, failure?.GetType().Name);
-            QueueTelemetry.CountAttempt(queue.Keys.Name, await EndAsync(claim, failure, stopping).ConfigureAwait(false));
-        }
-
-        return isClaimed;
+        const string arrow = " ---> ";
+        var share = (QueueLimits.MaxErrorLength / causes.Count) - (causes.Count > 1 ? arrow.Length : 0);
+        return string.Join(arrow, causes.Select(cause => cause.Length > share ? cause[..share] : cause));
     }
 
     private async Task<Exception?> HandleAsync(Claim claim, CancellationToken stopping)
     {
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(stopping, claim.Lost);
+        using var stop = stopping.UnsafeRegister(static claim => ((Claim)claim!).Cancel(), claim);
         using var handled = new CancellationTokenSource();
-        var keeping = KeepAsync(claim, handled.Token);
+        var keeping = claim.KeepAsync(handled.Token);
         try
         {
-            cancellation.Token.ThrowIfCancellationRequested();
-            await handler(claim, cancellation.Token).ConfigureAwait(false);
+            stopping.ThrowIfCancellationRequested();
+            await (options.TimeLimit is { } limit ? LimitAsync(claim, limit, handled.Token) : handler(claim, claim.Cancellation)).ConfigureAwait(false);
             return null;
         }
         catch (Exception failure)
@@ -56,69 +57,68 @@ internal sealed class JobRunner(StoredQueue queue, WorkerOptions options, Func<C
         }
         finally
         {
-            await handled.CancelAsync().ConfigureAwait(false);
+#pragma warning disable CA1849 // The callbacks are those of this class, and CancelAsync would cost each job a change of threads.
+            handled.Cancel();
+#pragma warning restore CA1849
             await keeping.ConfigureAwait(false);
         }
     }
 
-    private async Task KeepAsync(Claim claim, CancellationToken handled)
+    /// <summary>A handler that ignores its token keeps running after the limit, but has no slot, and cannot complete the job.</summary>
+    private async Task LimitAsync(Claim claim, TimeSpan limit, CancellationToken handled)
     {
-        try
+        var end = Task.Delay(limit, queue.Clock, handled);
+        var running = Task.Run(() => handler(claim, claim.Cancellation), CancellationToken.None);
+        if (await Task.WhenAny(running, end).ConfigureAwait(false) == running)
         {
-            await claim.KeepAsync(handled).ConfigureAwait(false);
+            await running.ConfigureAwait(false);
+            return;
         }
-        catch (StoreException error)
-        {
-            // The claim's own timer cancels the handler.
-            options.Logger.RenewalFailed(error, claim.Record.Id, queue.Keys.Name);
-        }
+
+        claim.Cancel();
+        _ = running.ContinueWith(static late => late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        throw new TimeoutException($"The attempt exceeded its time limit of {Durations.Format(limit)}.");
     }
 
-    /// <summary>Returns the outcome for the metrics.</summary>
-    private async Task<string> EndAsync(Claim claim, Exception? failure, CancellationToken stopping)
+    /// <summary>Ends the attempt, and tries again in an outage for as long as a claim lasts. Returns the outcome for the metrics.</summary>
+    private async Task<string> EndAsync(Claim claim, Exception? failure, bool isReleased)
     {
-        var (record, now) = (claim.Record, queue.Clock.GetUtcNow());
-        if (failure is OperationCanceledException && stopping.IsCancellationRequested && !claim.IsEnded)
+        var (job, started) = (claim.Job, queue.Clock.GetTimestamp());
+        while (true)
         {
-            var unspent = record with { Attempts = record.Attempts - 1 };
-            return await claim.TryEndAsync([unspent.PutAt(QueueKeys.New(queue.Keys.Waiting, now))]).ConfigureAwait(false) ? "released" : "lost";
-        }
+            try
+            {
+                if (failure is null)
+                {
+                    await claim.CompleteAsync(static _ => default, CancellationToken.None).ConfigureAwait(false);
+                    return "completed";
+                }
 
-        if (failure is not null)
-        {
-            options.Logger.AttemptFailed(failure, record.Attempts, options.MaxAttempts, record.Id, queue.Keys.Name);
-        }
+                var answer = await (isReleased
+                    ? queue.CallAsync<AttemptAnswer>(QueueAction.Release, new ReceiptBody(job.Key, queue.OwnTime), CancellationToken.None)
+                    : queue.CallAsync<AttemptAnswer>(
+                        QueueAction.Fail, new FailBody(job.Key, Describe(failure), failure is PermanentJobException, queue.OwnTime), CancellationToken.None))
+                    .ConfigureAwait(false);
+                if (answer.State == "dead")
+                {
+                    options.Logger.Buried(job.Id, queue.Keys.Name);
+                }
 
-        if (failure is null || claim.IsEnded)
-        {
-            return await claim.TryEndAsync([]).ConfigureAwait(false) ? "completed" : "lost";
-        }
-
-        var isLast = record.Attempts >= options.MaxAttempts;
-        var next = isLast ? QueueKeys.New(queue.Keys.Dead, now) : QueueKeys.New(queue.Keys.Waiting, now + options.DelayAfter(record.Attempts));
-        if (!await claim.TryEndAsync([record.WithError($"{failure.GetType().Name}: {failure.Message}").PutAt(next)]).ConfigureAwait(false))
-        {
-            return "lost";
-        }
-
-        if (isLast)
-        {
-            options.Logger.Buried(record.Id, queue.Keys.Name);
-        }
-
-        return isLast ? "dead" : "failed";
-    }
-
-    // A record that is no job keeps its bytes.
-    private async Task BuryAsync(StoreItem item, JobRecord? record, CancellationToken stopping)
-    {
-        var key = QueueKeys.New(queue.Keys.Dead, queue.Clock.GetUtcNow());
-        var put = record?.WithError("The worker died or lost its claim during the last attempt.").PutAt(key)
-            ?? Operation.Put(key, item.Value, item.ContentType, Expiry.Permanent);
-        if (await queue.TryMoveAsync(item.Key, [put], retries: false, stopping).ConfigureAwait(false))
-        {
-            options.Logger.Buried(record?.Id ?? item.Key.ToString(), queue.Keys.Name);
-            QueueTelemetry.CountAttempt(queue.Keys.Name, "dead");
+                return answer.State == "dead" ? "dead" : isReleased ? "released" : "failed";
+            }
+            catch (InvalidOperationException) when (claim.IsCompleted)
+            {
+                // The handler has not awaited its own completion.
+                return "completed";
+            }
+            catch (StoreException error) when (error.Code == ErrorCode.LockLost)
+            {
+                return "lost";
+            }
+            catch (StoreException error) when (error.IsTransient && queue.Clock.GetElapsedTime(started) < options.VisibilityTimeout)
+            {
+                await Task.Delay(StoredQueue.RetryDelay, queue.Clock).ConfigureAwait(false);
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
-using OrleansStore.Queues.Records;
+using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Queues.Workers;
 
@@ -13,14 +13,14 @@ internal static partial class QueueTelemetry
 
     private static readonly ActivitySource Source = new(Name);
     private static readonly Meter Meter = new(Name);
-    private static readonly Counter<long> Claims = Meter.CreateCounter<long>("orleansstore.queue.claims", "{claim}", "Claims that were won or lost.");
+    private static readonly Counter<long> Claims = Meter.CreateCounter<long>("orleansstore.queue.claims", "{claim}", "Jobs that were claimed.");
     private static readonly Counter<long> Attempts = Meter.CreateCounter<long>("orleansstore.queue.attempts", "{attempt}", "Attempts that have ended.");
     private static readonly Gauge<long> Jobs = Meter.CreateGauge<long>("orleansstore.queue.jobs", "{job}", "The waiting, running and dead jobs.");
     private static readonly Gauge<double> Age = Meter.CreateGauge<double>("orleansstore.queue.oldest_age", "s", "How long the first waiting job has been due.");
 
     public static bool WantsStatistics => Jobs.Enabled || Age.Enabled;
 
-    public static void CountClaim(string queue, bool isWon) => Claims.Add(1, new(QueueTag, queue), new("outcome", isWon ? "won" : "lost"));
+    public static void CountClaims(string queue, int jobs) => Claims.Add(jobs, new(QueueTag, queue), new("outcome", "won"));
 
     public static void CountAttempt(string queue, string outcome) => Attempts.Add(1, new(QueueTag, queue), new("outcome", outcome));
 
@@ -33,13 +33,13 @@ internal static partial class QueueTelemetry
         Age.Record(statistics.OldestAge.TotalSeconds, tag);
     }
 
-    public static Activity? StartProcessing(string queue, JobRecord job)
+    public static Activity? StartProcessing(string queue, ClaimedJob job)
     {
         // A job does not belong to the trace in which its worker was started.
         Activity.Current = null;
         _ = ActivityContext.TryParse(job.Trace, traceState: null, isRemote: true, out var parent);
         return Source.StartActivity($"process {queue}", ActivityKind.Consumer, parent)?.SetTag(QueueTag, queue)
-            .SetTag("orleansstore.queue.attempt", job.Attempts);
+            .SetTag("orleansstore.queue.attempt", job.Attempt);
     }
 
     [LoggerMessage(1, LogLevel.Warning, "Attempt {Attempt} of {MaxAttempts} at the job '{Job}' of the queue '{Queue}' failed.")]

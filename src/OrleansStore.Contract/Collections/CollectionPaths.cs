@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace OrleansStore.Contract.Collections;
 
 /// <summary>The paths of collections. They also exist under the prefix of a keyspace.</summary>
@@ -36,7 +34,5 @@ internal static class CollectionPaths
     public static string Verify(string name, string index, string? cursor) =>
         $"{Collection(name)}/indexes/{Escape(index)}/verify{(cursor is null ? "" : $"?cursor={Escape(cursor)}")}";
 
-    private static string Escape(string text) => text is "." or ".."
-        ? text.Replace(".", "%2E", StringComparison.Ordinal)
-        : PercentEncoding.Encode(Encoding.UTF8.GetBytes(text)).Replace("/", "%2F", StringComparison.Ordinal);
+    private static string Escape(string text) => PercentEncoding.EncodeSegment(text);
 }

@@ -175,6 +175,6 @@ public sealed class OrleansStoreOptions
         Encryption = Encryption,
         Backup = Backup,
         Buckets = Buckets,
-        Router = Router,
+        Router = Router with { CountsQueues = true },
     };
 }

@@ -97,9 +97,19 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         }
     }
 
-    public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        OnlyRecalls ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
-        : _plan.Router.Writer.WriteAsync(_plan, identity, context with { OmitsRevision = transaction.OmitsRevision }, cancellationToken);
+    public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
+    {
+        var noted = context.MovesJobs ? Task.CompletedTask : NoteQueuesAsync(context.Timeout / 10);
+        var reply = OnlyRecalls ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
+            : _plan.Router.Writer.WriteAsync(_plan, identity, context with { OmitsRevision = transaction.OmitsRevision }, cancellationToken);
+        return noted.IsCompleted ? reply : AfterAsync(noted, reply);
+
+        static async ValueTask<StoreReply<WriteResult>> AfterAsync(Task noted, ValueTask<StoreReply<WriteResult>> reply)
+        {
+            await noted;
+            return await reply;
+        }
+    }
 
     public override StoreReply<WriteResult> Mask(StoreReply<WriteResult> result, KeyspaceRouter router, in RequestContext context)
     {
@@ -121,6 +131,12 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         : _plan.Router.Quotas.TryTake(_plan.Transaction);
 
     protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.Environment.ThrottledWrite());
+
+    private Task NoteQueuesAsync(TimeSpan patience) =>
+        _plan.Keyspaces is { } keyspaces ? NoteQueuesAsync(keyspaces, patience) : _plan.Router.QueueNames.NoteAsync(_plan.Transaction, patience);
+
+    private static Task NoteQueuesAsync((KeyspaceRouter Router, Transaction Steps)[] keyspaces, TimeSpan patience) =>
+        Task.WhenAll(keyspaces.Select(part => part.Router.QueueNames.NoteAsync(part.Steps, patience)));
 
     private static void RequireAccess(AccessCheck access, Transaction steps)
     {

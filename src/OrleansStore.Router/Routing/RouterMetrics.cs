@@ -28,7 +28,8 @@ internal sealed class RouterMetrics : IDisposable
     /// <param name="admission">Counts the running and waiting requests.</param>
     /// <param name="readiness">Reads whether the datacenter should get requests.</param>
     /// <param name="indexes">The collections that need an operator.</param>
-    public RouterMetrics(string datacenter, FairGate admission, Func<Readiness> readiness, IndexTroubles indexes)
+    /// <param name="queues">The figures of the queues.</param>
+    public RouterMetrics(string datacenter, FairGate admission, Func<Readiness> readiness, IndexTroubles indexes, QueueGauges queues)
     {
         _datacenter = new KeyValuePair<string, object?>("datacenter", datacenter);
         _meter = new Meter(MeterName);
@@ -70,6 +71,7 @@ internal sealed class RouterMetrics : IDisposable
             () => indexes.Count().Select(each => new Measurement<int>(each.Count, _datacenter, new("keyspace", each.Keyspace), new("state", each.State))),
             "{collection}",
             "Collections with an index that has failed, or whose work has stalled, by keyspace and state.");
+        queues.AddTo(_meter, _datacenter);
     }
 
     /// <summary>The requests of callers, without those that the store makes itself.</summary>

@@ -79,6 +79,9 @@ public sealed record RouterOptions
     /// <summary>The settings of access control.</summary>
     internal AccessOptions Access { get; init; } = new();
 
+    /// <summary>Whether the process counts the jobs of queues for its metrics. The hosts of servers set it.</summary>
+    internal bool CountsQueues { get; init; }
+
     /// <summary>
     /// The idle time after which the router retires a session. It is half of the buckets' limit, because their clocks may differ and a request may be in flight
     /// for <see cref="MaxTimeout"/>.

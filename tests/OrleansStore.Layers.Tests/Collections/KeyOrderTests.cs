@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using OrleansStore.Documents.Names;
+using OrleansStore.Names;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Layers.Tests.Collections;

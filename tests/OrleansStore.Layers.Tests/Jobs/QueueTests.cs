@@ -45,8 +45,8 @@ public sealed class QueueTests : IClassFixture<LayerStore>
         var records = await _store.ScanAsync().ToListAsync();
 
         Assert.Equal(("jobs/@queue/ids/|7Ba|7D", records[1].Key.GetText()), (records[0].Key.GetText(), records[0].GetText()));
-        Assert.Matches("^jobs/@queue/waiting/20000101T000000.0000000Z-[0-9a-f]{40}$", records[1].Key.GetText());
-        Assert.Equal("""{"id":"{a}","enqueuedAt":"2000-01-01T00:00:00+00:00","attempts":0,"value":7,"reserves":true}""", records[1].GetText());
+        Assert.Matches("^jobs/@queue/waiting/20000101T000000.0000000Z-[0-9a-f]{8}{[0-9a-f]{32}}$", records[1].Key.GetText());
+        Assert.Equal("""{"value":7,"id":"{a}","enqueuedAt":"2000-01-01T00:00:00+00:00","attempts":0,"reserves":true}""", records[1].GetText());
     }
 
     [Fact]
@@ -166,9 +166,9 @@ public sealed class QueueTests : IClassFixture<LayerStore>
             {
                 for (var renewals = 0; renewals < 5; renewals++)
                 {
-                    var claim = Assert.Single(await _store.DumpAsync());
+                    var claim = Assert.Single((await _queue.ListAsync(JobState.Running, cancellationToken: default)).Items).Time;
                     _clock.Advance(TimeSpan.FromSeconds(10));
-                    await Until.TrueAsync("the claim is renewed", async () => !(await _store.DumpAsync()).Contains(claim));
+                    await Until.TrueAsync("the claim is renewed", async () => (await _queue.ListAsync(JobState.Running)).Items[0].Time > claim);
                     Assert.Empty(await DrainAsync());
                 }
 
@@ -177,26 +177,6 @@ public sealed class QueueTests : IClassFixture<LayerStore>
             cancellation));
 
         Assert.Equal(("yes", Empty), (await _store.GetTextAsync("done"), await _queue.GetStatisticsAsync()));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task UnknownOutcomes_AreSettled(bool isApplied)
-    {
-        await _queue.EnqueueAsync(1);
-        var (lossy, commits) = (new FaultyStore(_store), 0);
-        lossy.OnCommit = async (transaction, _) =>
-        {
-            var id = $"{Guid.NewGuid():N}";
-            var outcome = isApplied || ++commits != 2 ? await _store.CommitAsync(transaction, new() { IdempotencyKey = id }) : null;
-            return isApplied || outcome is null ? throw new OutcomeUnknownException(RequestId.ForKey(id)) : outcome;
-        };
-        lossy.OnOutcome = _ => Task.FromResult(isApplied ? null : (OutcomeResult?)new OutcomeResult(OutcomeStatus.NeverApplied, default));
-
-        Assert.Equal(1, await lossy.Queue<int>("jobs", _clock).ProcessDueAsync((job, _) => job.CompleteAsync(tx => tx.Increment("sum"), default)));
-
-        Assert.Equal(("1", Empty), (await _store.GetTextAsync("sum"), await _queue.GetStatisticsAsync()));
     }
 
     [Fact]
@@ -238,8 +218,7 @@ public sealed class QueueTests : IClassFixture<LayerStore>
         await own.Server.AdvanceClockAsync(TimeSpan.FromHours(2));
 
         Assert.Equal(count, (await queue.GetStatisticsAsync()).Waiting);
-        Assert.Equal(ErrorCode.QuotaExceeded, (await Assert.ThrowsAsync<StoreException>(() => queue.ProcessDueAsync((_, _) => Task.CompletedTask))).Code);
-        await own.Client.CreateKeyspaceAsync("small", new() { Policy = policy with { QuotaBytes = 1 << 30 } });
+        Assert.Equal(count, await queue.ProcessDueAsync((_, _) => throw new IOException(new string('x', 2000)), new() { RetryDelay = TimeSpan.Zero }));
         Assert.Equal(count, await queue.ProcessDueAsync((_, _) => Task.CompletedTask));
         Assert.Equal(Empty, await queue.GetStatisticsAsync());
     }

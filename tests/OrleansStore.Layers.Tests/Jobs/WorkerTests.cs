@@ -4,6 +4,8 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
+using OrleansStore.Client.Pipeline;
+using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Layers.Tests.Jobs;
 
@@ -12,47 +14,108 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
 {
     private readonly IStore _store = fixture.NewView();
 
-    // The clock stands still, so no worker takes the job of another, and only the watch can wake one.
     [Fact]
-    public async Task IdleWorkers_ClaimEachJobOnce()
+    public async Task IdleWorkers_AreWokenByEachJob_AndRunItOnce()
     {
-        var claims = 0L;
-        using var meters = Listen("shared", (name, value, _) => Interlocked.Add(ref claims, name == "orleansstore.queue.claims" ? value : 0));
-        var queue = _store.Queue<int>("shared", new FakeTimeProvider());
-        var used = new ConcurrentDictionary<int, bool>();
-        var workers = Enumerable.Range(0, 4).Select(i => RunningWorker.Start(queue, (job, _) => CountAsync(job, used[i] = true))).ToList();
-        await Until.TrueAsync("all workers are announced", async () => (await _store.CountAsync("shared/@queue/workers/")).Count == 4);
-
-        // The workers never announce themselves again, and their records must not expire on a slow machine.
-        await foreach (var announced in _store.ScanAsync(ScanOptions.OfPrefix("shared/@queue/workers/")))
+        var (queue, attempts) = (_store.Queue<int>("shared"), 0);
+        var workers = Enumerable.Range(0, 4).Select(_ => RunningWorker.Start(queue, (job, _) => CountAsync(job, Interlocked.Increment(ref attempts) > 0))).ToList();
+        for (var sum = 1; sum <= 5; sum++)
         {
-            await _store.PutAsync(announced.Key, announced.Value).ThrowIfNotApplied();
+            // The delay outlasts the wait of a claim, so only a timer of the server can wake a worker.
+            await queue.EnqueueAsync(1, TimeSpan.FromMilliseconds(sum % 2 * 300));
+            await Until.TrueAsync("the job is done", async () => await _store.GetTextAsync("sum") == $"{sum}");
         }
 
-        // A worker that has not seen the others yet claims more, so the test waits for a run of jobs without a lost claim.
-        var enqueued = 0;
-        await Until.TrueAsync("20 jobs take 20 claims", async () =>
-        {
-            Interlocked.Exchange(ref claims, 0);
-            for (var end = enqueued + 20; enqueued < end; enqueued++)
-            {
-                await queue.EnqueueAsync(1);
-            }
-
-            await Until.TrueAsync("the jobs are done", async () => await _store.GetTextAsync("sum") == $"{enqueued}");
-            return Interlocked.Read(ref claims) == 20 && used.Count == 4;
-        });
-
         await Task.WhenAll(workers.Select(worker => worker.DisposeAsync().AsTask()));
+        Assert.Equal(5, attempts);
         Assert.Empty(await _store.DumpAsync("shared/"));
     }
 
     [Fact]
-    public async Task JobsOfADeadWorker_AndDelayedJobs_AreTakenByATimer()
+    public async Task HungHandler_LosesItsSlotAndItsJob_AtTheTimeLimit()
+    {
+        var (clock, hung, never) = (new FakeTimeProvider(), new TaskCompletionSource<(Job<int> Job, CancellationToken Token)>(), new TaskCompletionSource());
+        var queue = _store.Queue<int>("jobs", clock);
+        await queue.EnqueueManyAsync([100, 1]);
+        await using var worker = RunningWorker.Start(
+            queue,
+            (job, token) => job.Value == 100 && hung.TrySetResult((job, token)) ? never.Task : CountAsync(job),
+            new() { TimeLimit = TimeSpan.FromSeconds(5), MaxAttempts = 1 });
+        var (late, cancellation) = await hung.Task;
+
+        clock.Advance(TimeSpan.FromSeconds(5));
+
+        await Until.TrueAsync("the next job is done", async () => await _store.GetTextAsync("sum") == "1");
+        Assert.True(cancellation.IsCancellationRequested);
+        Assert.Contains("time limit", Assert.Single((await queue.ListDeadLettersAsync()).Items).Error);
+        Assert.Equal(ErrorCode.LockLost, (await Assert.ThrowsAsync<StoreException>(() => CountAsync(late))).Code);
+    }
+
+    [Fact]
+    public async Task JobThatMayHaveKilledItsWorker_MakesItsLastAttemptAlone()
+    {
+        var (clock, running, most) = (new FakeTimeProvider(), 0, new ConcurrentQueue<int>());
+        var queue = _store.Queue<int>("jobs", clock);
+        await queue.EnqueueManyAsync([1, 1, 1]);
+        var claim = new QueueCall(QueueAction.Claim, "jobs", new ClaimBody(Limit: 3, MaxAttempts: 2, Now: QueueKeys.ToWall(clock.GetUtcNow())));
+        Assert.Equal(3, (await _store.CallQueueAsync<ClaimAnswer>(claim, default)).Jobs.Count);
+        await queue.EnqueueAsync(1);
+        clock.Advance(TimeSpan.FromMinutes(1));
+
+        await using var worker = RunningWorker.Start(
+            queue,
+            async (job, _) =>
+            {
+                Interlocked.Increment(ref running);
+                await CountAsync(job);
+                most.Enqueue(Interlocked.Decrement(ref running));
+            },
+            new() { Concurrency = 8, MaxAttempts = 2 });
+
+        await Until.TrueAsync("all jobs are done", () => most.Count == 4);
+        Assert.Equal([0, 0, 0, 0], most);
+    }
+
+    [Fact]
+    public async Task StoppingHost_StopsAllItsWorkersAtOnce()
+    {
+        var (builder, gate) = (Host.CreateEmptyApplicationBuilder(null), new Gate());
+        builder.Services.AddSingleton(_store).AddSingleton(gate).AddQueueWorker<int, GatedHandler>("first").AddQueueWorker<int, GatedHandler>("second");
+        using var host = builder.Build();
+        await Task.WhenAll(_store.Queue<int>("first").EnqueueAsync(1).AsTask(), _store.Queue<int>("second").EnqueueAsync(2).AsTask());
+        await host.StartAsync();
+        await Until.TrueAsync("both jobs run", () => gate.Tokens.Count == 2);
+
+        var stopped = host.StopAsync();
+
+        await Until.TrueAsync("both workers were told", () => gate.Tokens.All(token => token.IsCancellationRequested));
+        gate.Open.SetResult();
+        await stopped;
+    }
+
+    [Fact, Trait("Category", "Slow")]
+    public async Task Worker_OutlastsTheReplacementOfItsKeyspace()
+    {
+        await using var own = await LayerStore.StartAsync();
+        await own.Client.CreateKeyspaceAsync("shop");
+        var (shop, logger) = (own.Client.InKeyspace("shop"), new LogRecorder<WorkerTests>());
+        await using var worker = RunningWorker.Start(shop.Queue<int>("jobs"), (job, _) => CountAsync(job), new() { Logger = logger });
+        await shop.Queue<int>("jobs").EnqueueAsync(1);
+        await Until.TrueAsync("the first job is done", async () => await shop.GetTextAsync("sum") == "1");
+
+        await own.Client.DeleteKeyspaceAsync("shop", force: true);
+        await Until.TrueAsync("the worker has noticed", () => !logger.Messages.IsEmpty);
+        await Until.TrueAsync("the name is free", async () => await Record.ExceptionAsync(async () => await own.Client.CreateKeyspaceAsync("shop")) is null);
+
+        await shop.Queue<int>("jobs").EnqueueAsync(2);
+        await Until.TrueAsync("the next job is done", async () => await shop.GetTextAsync("sum") == "2");
+    }
+
+    [Fact]
+    public async Task DelayedJobs_FollowTheClockOfTheProgram()
     {
         var clock = new FakeTimeProvider();
         var queue = _store.Queue<int>("jobs", clock);
-        await _store.PutTextAsync("jobs/@queue/workers/dead", "").ThrowIfNotApplied();
         await _store.TransactAsync(async tx => Enumerable.Range(0, 30).ToList().ForEach(i => queue.In(tx).Enqueue(1, TimeSpan.FromSeconds(i % 3))));
 
         await using var worker = RunningWorker.Start(queue, (job, _) => CountAsync(job), new() { VisibilityTimeout = TimeSpan.FromDays(1) });
@@ -65,15 +128,14 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
     }
 
     [Fact, Trait("Category", "Slow")]
-    public async Task Backlog_LongerThanAWorkerRemembers_IsDrained()
+    public async Task Backlog_LongerThanASiloRemembers_IsDrained()
     {
         var queue = _store.Queue<int>("jobs", new FakeTimeProvider());
-        await Parallel.ForAsync(
-            0, 12, (_, stop) => _store.TransactAsync(async tx => Enumerable.Range(0, 100).ToList().ForEach(_ => queue.In(tx).Enqueue(1)), stop));
+        await queue.EnqueueManyAsync(Enumerable.Repeat(1, 2200));
 
         await using var worker = RunningWorker.Start(queue, (job, _) => CountAsync(job), new() { Concurrency = 32 });
 
-        await Until.TrueAsync("the jobs are done", async () => await _store.GetTextAsync("sum") == "1200");
+        await Until.TrueAsync("the jobs are done", async () => await _store.GetTextAsync("sum") == "2200");
     }
 
     [Fact]
@@ -166,6 +228,22 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
         });
         listener.Start();
         return listener;
+    }
+
+    private sealed record Gate
+    {
+        public ConcurrentQueue<CancellationToken> Tokens { get; } = new();
+
+        public TaskCompletionSource Open { get; } = new();
+    }
+
+    private sealed class GatedHandler(Gate gate) : IJobHandler<int>
+    {
+        public Task HandleAsync(Job<int> job, CancellationToken cancellationToken)
+        {
+            gate.Tokens.Enqueue(cancellationToken);
+            return gate.Open.Task;
+        }
     }
 
     private sealed class Handler(ConcurrentQueue<(Handler Handler, string? Trace)> seen) : IJobHandler<int>, IDisposable

@@ -53,7 +53,7 @@ internal sealed class BucketCaller(
             {
                 // The attempt is awaited here, because a method of its own would cost every request another state machine.
                 var deadline = now + plan.TimeFor(hop, clock.LastAttempt - now);
-                var (request, token) = (Stamp(tracker.CreateAttempt(deadline), plan), clock.TokenFor(deadline));
+                var (request, token) = (Stamp(tracker.CreateAttempt(deadline), plan, context.MovesJobs), clock.TokenFor(deadline));
                 using var span = context.Trace is { } parent ? AttemptSpan.Start(parent, plan, hop, client.Local) : null;
                 CallResult call;
                 try
@@ -122,11 +122,11 @@ internal sealed class BucketCaller(
         }
     }
 
-    private static BucketRequest Stamp(BucketRequest request, RoutePlan plan)
+    private static BucketRequest Stamp(BucketRequest request, RoutePlan plan, bool isExempt = false)
     {
         var isOverFileQuota = plan.IsOverFileQuota
             && request is WriteRequest { Transaction.UsesFiles: true } or PartRequest { Command: PrepareCommand { Part.Transaction.UsesFiles: true } };
-        var isOverQuota = plan.IsOverQuota && request is WriteRequest or PartRequest;
+        var isOverQuota = plan.IsOverQuota && !isExempt && request is WriteRequest or PartRequest;
         return isOverFileQuota || isOverQuota || plan.Splits > 0
             ? request with { IsOverQuota = isOverQuota, IsOverFileQuota = isOverFileQuota, Splits = plan.Splits }
             : request;

@@ -7,6 +7,7 @@ using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Deletions;
 using OrleansStore.Service.Routing.Indexes;
+using OrleansStore.Service.Routing.Jobs;
 using OrleansStore.Service.Routing.Leases;
 using OrleansStore.Service.Routing.Reads;
 using OrleansStore.Service.Routing.Routes;
@@ -52,6 +53,8 @@ internal sealed class KeyspaceRouter
         Writer = new KeyspaceWriter(environment, routes, Quotas, BucketWriter, transactions, formerResults);
         Deleter = new PrefixDeleter(environment, routes, directory, Locks, transactions);
         Indexes = new KeyspaceIndexes(environment, routes, Reader, Scanner, BucketWriter, Deleter);
+        Queues = new KeyspaceQueues(environment, routes, Reader, Scanner, () => Service!);
+        (QueueNames, QueueWatches) = (new QueueRegistry(Queues), new QueueWatches(Queues));
 
         Endpoints = new EndpointRegistry(environment, routes, Reader, BucketWriter);
         Reporter = new StatusReporter(environment, routes);
@@ -85,6 +88,12 @@ internal sealed class KeyspaceRouter
     public PrefixDeleter Deleter { get; }
 
     public KeyspaceIndexes Indexes { get; }
+
+    public KeyspaceQueues Queues { get; }
+
+    public QueueRegistry QueueNames { get; }
+
+    public QueueWatches QueueWatches { get; }
 
     public LockLocator Locks { get; }
 

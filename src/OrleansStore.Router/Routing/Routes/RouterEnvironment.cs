@@ -25,7 +25,7 @@ internal sealed class RouterEnvironment : IDisposable
         (Datacenter, Client, Status, Time, Options) = (datacenter, client, status, time, options);
         Random = new LockedRandom(random);
         Admission = new FairGate(options.MaxInFlight, options.MaxScans, time, () => client.Distance);
-        Metrics = new RouterMetrics(datacenter, Admission, () => status.Readiness, Indexes);
+        Metrics = new RouterMetrics(datacenter, Admission, () => status.Readiness, Indexes, Queues);
         FanOut = new FanOut(options.MaxInFlight / 2);
         TransactionMemory = new ReplyBudget(() => client.Memory.TransactionBytes, time);
         TopologyAdopted = new Signal(time);
@@ -74,6 +74,8 @@ internal sealed class RouterEnvironment : IDisposable
     public AgeClock Ages { get; } = new();
 
     public IndexTroubles Indexes { get; } = new();
+
+    public QueueGauges Queues { get; } = new();
 
     /// <summary>The access control of this process. It reads its records through a router, so it is attached once the routers exist.</summary>
     public AccessControl Access

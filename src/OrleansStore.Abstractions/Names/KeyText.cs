@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace OrleansStore.Documents.Names;
+namespace OrleansStore.Names;
 
 /// <summary>Escapes text for a key. The result sorts like the text, and has no brace and no character below <c>%</c>. This is a stored format.</summary>
 /// <remarks>Each escape character lies within the range of characters that it stands for, which keeps the order.</remarks>

@@ -1,13 +1,14 @@
 using System.Text;
 
-namespace OrleansStore.Documents.Names;
+namespace OrleansStore.Names;
 
-/// <summary>The rules for the name of a collection or queue, and for the ids in it. Both packages compile this file.</summary>
+/// <summary>The rules for the name of a collection or queue, and for the ids in it.</summary>
 internal static class LayerName
 {
     public const int MaxBytes = 128;
     public const int MaxIdBytes = 256;
 
+    public const string InvalidId = "An id has 1 to 256 bytes. Spaces, control characters and !\"#$%{|} count as three.";
     public const string ReflectionWarning = "Types are read by reflection. Use the overload that takes a JsonTypeInfo.";
 
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -26,13 +27,17 @@ internal static class LayerName
     }
 
     /// <summary>Returns an id as it stands in a key.</summary>
-    public static string EncodeId(string id)
+    public static string EncodeId(string id) => KeyText.Encode(CheckId(id));
+
+    /// <exception cref="ArgumentException">The text is no valid id.</exception>
+    public static string CheckId(string id)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
-        return id.Length <= MaxIdBytes && KeyText.Encode(id) is var encoded && CountBytes(encoded) <= MaxIdBytes
-            ? encoded
-            : throw new ArgumentException($"An id has at most {MaxIdBytes} bytes. Spaces, control characters and !\"#$%{{|}} count as three.", nameof(id));
+        return IsId(id) ? id : throw new ArgumentException(InvalidId, nameof(id));
     }
+
+    /// <inheritdoc cref="CountBytes" path="/exception"/>
+    public static bool IsId(string id) => id.Length is > 0 and <= MaxIdBytes && CountBytes(KeyText.Encode(id)) <= MaxIdBytes;
 
     /// <exception cref="ArgumentException">The text has half of a surrogate pair, so different texts could get the same key.</exception>
     public static int CountBytes(string text) => Strict.GetByteCount(text);

@@ -1,0 +1,70 @@
+using System.Buffers;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using OrleansStore.Client;
+using OrleansStore.Client.Typed;
+using OrleansStore.Contract.Jobs;
+
+namespace OrleansStore.Queues.Records;
+
+/// <summary>Converts the values of jobs to and from JSON. Safe for concurrent use.</summary>
+internal sealed class JobValues<T>(JsonTypeInfo<T> typeInfo)
+{
+    private readonly JsonValueSerializer<T> _serializer = new(typeInfo);
+
+    /// <exception cref="ArgumentException">The value is too large.</exception>
+    public JsonElement Write(T value)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        _serializer.Serialize(value, buffer);
+        var reader = new Utf8JsonReader(buffer.WrittenSpan);
+        return buffer.WrittenCount <= QueueLimits.MaxValueBytes
+            ? JsonElement.ParseValue(ref reader)
+            : throw new ArgumentException(QueueLimits.DescribeLargeValue(buffer.WrittenCount), nameof(value));
+    }
+
+    /// <summary>Returns the put of a new job.</summary>
+    /// <exception cref="ArgumentException">The value or the delay is too large.</exception>
+    public Operation CreateJob(StoredQueue queue, T value, string? id, TimeSpan delay)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, StoreLimits.MaxTimeToLive);
+        var (now, token) = (queue.Clock.GetUtcNow(), Guid.NewGuid().ToString("N"));
+        var trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } span ? span.Id : null;
+        return new JobRecord(Write(value), id ?? token, now, Attempts: 0, trace, Reserves: id is not null)
+            .PutAt(queue.CreateKey(delay > TimeSpan.Zero ? now + delay : now, token));
+    }
+
+    /// <exception cref="FormatException">The value does not fit the type.</exception>
+    public T Read(JsonElement value) => KnowsAMember(typeInfo, value) || KnowsAMember(_serializer.Contract, value)
+        ? _serializer.Deserialize(JsonMarshal.GetRawUtf8Value(value).ToArray())
+        : throw new FormatException($"The job has none of the members of {typeof(T).Name}, so it is of another type. Use one queue for each type.");
+
+    /// <summary>Reads the value of a listed job. A constructor or converter can throw anything, and one such job must not hide the others.</summary>
+    /// <returns>The value, or the default; and the error of the job together with the reason why its value cannot be read.</returns>
+    public (T? Value, string? Error) TryRead(JsonElement value, string? error)
+    {
+        try
+        {
+            return (Read(value), error);
+        }
+        catch (Exception failure)
+        {
+            return (default, error?.Contains(failure.Message, StringComparison.Ordinal) == true ? error : $"{error} {failure.Message}".TrimStart());
+        }
+    }
+
+    /// <summary>The serializer would make an empty object of a value whose members it all ignores. Names that begin with $ are its own.</summary>
+    private static bool KnowsAMember(JsonTypeInfo type, JsonElement value)
+    {
+        if (type is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } || value.ValueKind != JsonValueKind.Object)
+        {
+            return true;
+        }
+
+        var names = value.EnumerateObject().Select(static member => member.Name).Where(static name => !name.StartsWith('$'));
+        var comparison = type.Options.PropertyNameCaseInsensitive ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+        return names.Any(name => type.Properties.Any(known => known.IsExtensionData || name.Equals(known.Name, comparison))) || !names.Any();
+    }
+}

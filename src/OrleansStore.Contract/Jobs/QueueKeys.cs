@@ -1,0 +1,99 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Unicode;
+using OrleansStore.Names;
+
+namespace OrleansStore.Contract.Jobs;
+
+/// <summary>The keys of a queue. This is a stored format, which infra/docs/guides/queues.md describes.</summary>
+/// <remarks>
+/// A job has the key <c>STATE/TIME-UNIQUE{TOKEN}</c>, and no key is used twice. The token is a partition key, so a job moves within one bucket.
+/// </remarks>
+internal sealed class QueueKeys
+{
+    private const string Marker = "/@queue/";
+    private const string TimeFormat = "yyyyMMdd'T'HHmmss.fffffff'Z'";
+    private const int TimeLength = 24;
+    private const int TokenLength = 32;
+
+    /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>: the name is invalid.</exception>
+    public QueueKeys(string name)
+    {
+        Name = IsName(name) ? name : throw new StoreException(
+            ErrorCode.BadRequest, $"The name of a queue is a text of 1 to {QueueLimits.MaxNameBytes} bytes that does not contain '/@queue' or '/@doc'.");
+        (All, Waiting, Running, Dead, Schedules) = (Below(""), Below("waiting/"), Below("running/"), Below("dead/"), Below("schedules/"));
+    }
+
+    public string Name { get; }
+
+    public byte[] All { get; }
+
+    public byte[] Waiting { get; }
+
+    public byte[] Running { get; }
+
+    public byte[] Dead { get; }
+
+    public byte[] Schedules { get; }
+
+    /// <summary>Returns the name of the queue that a key belongs to; null for other keys.</summary>
+    public static string? NameOf(StoreKey key) => key.Namespace == NamespaceId.Default && key.Bytes.Span.IndexOf("/@queue/"u8) is > 0 and var length
+        && Utf8.IsValid(key.Bytes.Span[..length]) && Encoding.UTF8.GetString(key.Bytes.Span[..length]) is var name && IsName(name)
+            ? name
+            : null;
+
+    public static StoreKey JobAt(byte[] state, DateTimeOffset time, string unique, string token) =>
+        new(NamespaceId.Default, (byte[])[.. StartAt(state, time), .. Encoding.UTF8.GetBytes($"-{unique}{{{token}}}")]);
+
+    /// <summary>Returns the bound between the jobs of a state whose times have come, and the later ones.</summary>
+    public static byte[] EndOfDue(byte[] state, WallTime now) => StartAt(state, ToDate(now + TimeSpan.FromMilliseconds(1)));
+
+    /// <summary>Returns the time of a job's key. A key that another program wrote without a time is due at once.</summary>
+    public static WallTime TimeOf(byte[] state, StoreKey key) => key.Bytes.Span[state.Length..] is { Length: >= TimeLength } rest
+        && DateTimeOffset.TryParseExact(
+            Encoding.UTF8.GetString(rest[..TimeLength]), TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? ToWall(time)
+        : WallTime.Zero;
+
+    /// <summary>Returns the token of a job. A key without one yields the same token each time, which the job keeps from its next move on.</summary>
+    public static string TokenOf(StoreKey key) =>
+        key.Bytes.Span is { Length: > TokenLength + 2 } bytes && bytes[^(TokenLength + 2)..] is [(byte)'{', .. var token, (byte)'}']
+        && token.IndexOfAnyExcept("0123456789abcdef"u8) < 0
+            ? Encoding.ASCII.GetString(token)
+            : TokenFrom(key.Bytes.Span);
+
+    public static string TokenFrom(ReadOnlySpan<byte> source) => Convert.ToHexString(SHA256.HashData(source), 0, TokenLength / 2).ToLowerInvariant();
+
+    public static bool IsIn(byte[] state, StoreKey key) => key.Bytes.Length > state.Length && key.Bytes.Span.StartsWith(state);
+
+    public static DateTimeOffset ToDate(WallTime time) => DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(time.UnixMilliseconds, WallTime.MaxUnixMilliseconds));
+
+    public static WallTime ToWall(DateTimeOffset time) => new(Math.Max(0, time.ToUnixTimeMilliseconds()));
+
+    /// <summary>Returns the prefix of the state that a key is in; null if it is not the key of a job of this queue.</summary>
+    public byte[]? StateOf(StoreKey key) => IsIn(Waiting, key) ? Waiting : IsIn(Running, key) ? Running : IsIn(Dead, key) ? Dead : null;
+
+    /// <exception cref="ArgumentException">The id is invalid.</exception>
+    public StoreKey Reservation(string id) => new(NamespaceId.Default, Below($"ids/{LayerName.EncodeId(id)}"));
+
+    /// <exception cref="ArgumentException">The id is invalid.</exception>
+    public StoreKey Schedule(string id) => new(NamespaceId.Default, Below($"schedules/{LayerName.EncodeId(id)}"));
+
+    /// <summary>Returns the write that reserves an id for a waiting job.</summary>
+    public Operation Reserve(string id, StoreKey job) => Operation.Put(Reservation(id), job.Bytes, "text/plain; charset=utf-8", Expiry.Permanent);
+
+    /// <summary>Returns the key in a reservation, whose writer may have seen the queue through other namespaces; null if it has none.</summary>
+    public StoreKey? HolderOf(ReadOnlySpan<byte> reservation) => reservation.IndexOf("/@queue/waiting/"u8) is >= 0 and var start
+        && reservation[(start + Marker.Length)..] is var rest && All.Length + rest.Length <= StoreLimits.MaxKeyBytes
+            ? new StoreKey(NamespaceId.Default, (byte[])[.. All, .. rest])
+            : null;
+
+    private static byte[] StartAt(byte[] state, DateTimeOffset time) =>
+        [.. state, .. Encoding.UTF8.GetBytes(time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture))];
+
+    private static bool IsName(string name) => Encoding.UTF8.GetByteCount(name) is > 0 and <= QueueLimits.MaxNameBytes
+        && !name.Contains("/@queue", StringComparison.Ordinal) && !name.Contains("/@doc", StringComparison.Ordinal);
+
+    private byte[] Below(string rest) => Encoding.UTF8.GetBytes(Name + Marker + rest);
+}

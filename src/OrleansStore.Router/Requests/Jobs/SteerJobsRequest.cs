@@ -1,0 +1,79 @@
+using OrleansStore.Contract.Jobs;
+using OrleansStore.Service.Routing.Jobs;
+
+namespace OrleansStore.Service.Requests.Jobs;
+
+/// <summary>Cancels, retries or reschedules one job, or a page of those in a state. A retry is a rescheduling to now.</summary>
+internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity) : QueueRequest(call, identity)
+{
+    private const int PageSize = 256;
+
+    private SelectionBody Body => (SelectionBody)Call.Body;
+
+    protected override async Task<object> RunAsync(QueueSteps steps, CancellationToken cancellationToken)
+    {
+        var now = Body.Now ?? Router.Wall;
+        if ((Body is { Delay: null, At: null }) == (Call.Action == QueueAction.Reschedule))
+        {
+            throw Invalid("Rescheduling needs 'delay' or 'at', and no other request takes them.");
+        }
+
+        var due = DueOf(Body.Delay, Body.At, now);
+        return await (Body switch
+        {
+            { Key: { } key, Id: null, State: null, Through: null } => SteerAsync(steps, CheckKey(key), () => steps.ReadAsync(key), due),
+            { Key: null, Id: { } id, State: null, Through: null } when Keys.Reservation(CheckId(id)) is var reservation =>
+                SteerAsync(steps, reservation, async () => await steps.FindHolderAsync(await steps.ReadAsync(reservation)), due),
+            { Key: null, Id: null, State: { } state } => SteerPageAsync(steps, state, now, due),
+            _ => throw Invalid("Give one of 'key', 'id' and 'state'. Only 'state' goes with 'through'."),
+        });
+    }
+
+    private StoreKey CheckKey(StoreKey key)
+    {
+        RequireMovable(Keys.StateOf(key) ?? throw Invalid("The key is not that of a job of this queue. Take it from a list of the jobs."));
+        return key;
+    }
+
+    private void RequireMovable(byte[] state)
+    {
+        if (state == Keys.Running && Call.Action != QueueAction.Cancel)
+        {
+            throw Invalid("A running job can only be cancelled.");
+        }
+    }
+
+    private async Task<SelectionAnswer> SteerAsync(QueueSteps steps, StoreKey anchor, Func<ValueTask<StoreRecord?>> findAsync, WallTime due) =>
+        await ChangeOnceAsync(steps, anchor, async () => await findAsync() is not { } record
+            ? null
+            : JobMove.Join([Plan(steps, record, due) ?? throw Invalid("The record is not a job, so it can only be cancelled.")]))
+            ? new SelectionAnswer(1)
+            : throw new StoreException(ErrorCode.NotFound, "The queue has no such job. It may have started, moved or ended.");
+
+    /// <summary>The pages go backwards, so the sequence of requests ends even if jobs keep arriving, or keep dying after their retry.</summary>
+    private async Task<SelectionAnswer> SteerPageAsync(QueueSteps steps, string state, WallTime now, WallTime due)
+    {
+        var (prefix, start, end) = RangeOf(state, now);
+        RequireMovable(prefix);
+        var scan = new ScanRequest(NamespaceId.Default, prefix, start, end, PageSize, QueueLimits.MaxPageBytes) { IsDescending = true };
+        if (Body.Through is { } through)
+        {
+            scan = !through.Bytes.Span.StartsWith(prefix) ? throw Invalid("The value of 'through' is from another selection.")
+                : end is null || through.Bytes.Span.SequenceCompareTo(end) < 0 ? scan.ContinueAt(through.Bytes)
+                : scan;
+        }
+
+        var page = await steps.ScanAsync(scan);
+        var statuses = await steps.MoveAsync([.. page.Records.Reverse().Select(record => Plan(steps, record, due)).OfType<JobMove>()]);
+        return new SelectionAnswer(statuses.Count(QueueSteps.IsApplied), page.Next is { } next ? new StoreKey(NamespaceId.Default, next) : null);
+    }
+
+    /// <summary>Returns null for a record that cannot run because it is not a job. A dead job gets all its attempts back.</summary>
+    private JobMove? Plan(QueueSteps steps, StoreRecord record, WallTime due)
+    {
+        var from = new StoredJob(record);
+        return Call.Action == QueueAction.Cancel ? JobMove.Delete(Keys, from)
+            : from.Job is not { } job ? null
+            : steps.MoveTo(from, Keys.Waiting, due, QueueKeys.IsIn(Keys.Dead, from.Key) ? job with { Attempts = 0, Error = null, Lost = false } : job);
+    }
+}

@@ -1,0 +1,137 @@
+using OrleansStore.Contract.Jobs;
+
+namespace OrleansStore.Service.Routing.Jobs;
+
+/// <summary>The earliest waiting jobs of a queue, as a watch and scans have shown them. It may be wrong, because each claim is conditional.</summary>
+/// <remarks>
+/// Silos that serve the same queue would all claim its first jobs. So after a lost claim, a silo takes due jobs for a while in the order of their hashes,
+/// from a random point on. Safe for concurrent use.
+/// </remarks>
+internal sealed class JobBacklog(QueueKeys keys, int capacity)
+{
+    /// <summary>The time for which an idle worker that was told of a job is expected to claim it.</summary>
+    public static readonly TimeSpan AnnouncementTime = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan ContentionTime = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private readonly SortedSet<Candidate> _candidates = new(Comparer<Candidate>.Create(static (left, right) => left.Key.CompareTo(right.Key)));
+
+    // The first key that may be unknown; null if all are known, or will be after the running scan.
+    private StoreKey? _horizon = new(NamespaceId.Default, keys.Waiting);
+    private bool _isScanning;
+    private (MonotonicTime Until, ulong Start)? _contention;
+
+    /// <summary>Adds a job, unless earlier ones may be unknown.</summary>
+    public void Add(StoreKey key, int bytes) => Add(new Candidate(key, QueueKeys.TimeOf(keys.Waiting, key), bytes));
+
+    /// <inheritdoc cref="Add(StoreKey, int)"/>
+    public void Add(Candidate candidate)
+    {
+        lock (_lock)
+        {
+            if (!(candidate.Key >= _horizon) && _candidates.Add(candidate) && _candidates.Count > capacity)
+            {
+                LowerHorizon(_candidates.Max!.Key);
+                _candidates.Remove(_candidates.Max);
+            }
+        }
+    }
+
+    public void Remove(StoreKey key)
+    {
+        lock (_lock)
+        {
+            _candidates.Remove(new Candidate(key, default, 0));
+        }
+    }
+
+    /// <summary>Reads further jobs if few are known. It continues where it has stopped, and so skips the deleted keys at the head of the queue.</summary>
+    /// <returns>Whether it has read a page.</returns>
+    public async ValueTask<bool> FillAsync(QueueSteps steps)
+    {
+        ReadOnlyMemory<byte> start;
+        lock (_lock)
+        {
+            if (_isScanning || _horizon is not { } horizon || _candidates.Count >= capacity / 2)
+            {
+                return false;
+            }
+
+            (start, _horizon, _isScanning) = (horizon.Bytes, null, true);
+        }
+
+        ReadOnlyMemory<byte>? next = start;
+        try
+        {
+            var page = await steps.ScanAsync(new ScanRequest(NamespaceId.Default, keys.Waiting, start, limit: capacity / 2, includeValues: false));
+            foreach (var record in page.Records)
+            {
+                Add(record.Key, record.ValueBytes);
+            }
+
+            next = page.Next;
+            return true;
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _isScanning = false;
+                if (next is { } position)
+                {
+                    LowerHorizon(new StoreKey(NamespaceId.Default, position[..Math.Min(position.Length, StoreLimits.MaxKeyBytes)]));
+                }
+            }
+        }
+    }
+
+    /// <summary>Removes and returns the due jobs that one claim can hold.</summary>
+    public List<Candidate> Take(int limit, StoreKey? through, WallTime wall, MonotonicTime now)
+    {
+        lock (_lock)
+        {
+            var due = _candidates.Where(each => each.Due <= wall && !(each.Key > through));
+            if (_contention is var (until, start) && now < until)
+            {
+                due = due.OrderBy(each => unchecked(each.Hash - start));
+            }
+
+            var bytes = 0;
+            var taken = due.Take(limit).TakeWhile((each, index) => (bytes += each.Bytes) <= QueueLimits.MaxPageBytes || index == 0).ToList();
+            taken.ForEach(each => _candidates.Remove(each));
+            return taken;
+        }
+    }
+
+    /// <summary>Returns whether there is a due job for one more idle worker.</summary>
+    public bool TryAnnounce(WallTime wall, MonotonicTime now)
+    {
+        lock (_lock)
+        {
+            var job = _candidates.FirstOrDefault(each => each.Due <= wall && !(each.AnnouncedUntil > now));
+            job?.AnnouncedUntil = now + AnnouncementTime;
+            return job is not null;
+        }
+    }
+
+    /// <summary>Returns when a claim that has found no job should look again.</summary>
+    public WallTime FindNextTime(WallTime wall)
+    {
+        lock (_lock)
+        {
+            return _candidates.Count == 0 ? WallTime.Max : _candidates.Min(each => each.Due > wall ? each.Due : wall + AnnouncementTime);
+        }
+    }
+
+    /// <summary>Notes that another silo has claimed a job first.</summary>
+    public void NoteContention(MonotonicTime now, ulong random)
+    {
+        lock (_lock)
+        {
+            _contention = (now + ContentionTime, random);
+        }
+    }
+
+    private void LowerHorizon(StoreKey key) => _horizon = _horizon < key ? _horizon : key;
+}

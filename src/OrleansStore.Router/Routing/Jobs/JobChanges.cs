@@ -1,0 +1,43 @@
+using OrleansStore.Contract.Jobs;
+
+namespace OrleansStore.Service.Routing.Jobs;
+
+/// <summary>The changes between the states of a job. They write nothing themselves.</summary>
+internal static class JobChanges
+{
+    /// <summary>Returns the write that adds a job. If a waiting job has reserved its id, returns the key of that job instead.</summary>
+    public static async ValueTask<(Transaction? Write, StoreKey Holder)> PlanEnqueueAsync(this QueueSteps steps, JobRecord job, StoreKey key)
+    {
+        if (!job.Reserves)
+        {
+            return (Transaction.Of(job.PutAt(key)), key);
+        }
+
+        var name = steps.Keys.Reservation(job.Id!);
+        var reservation = await steps.ReadAsync(name);
+        return await steps.FindHolderAsync(reservation) is { } holder
+            ? (null, holder.Key)
+            : (new Transaction([Unchanged(name, reservation)], [job.PutAt(key), steps.Keys.Reserve(job.Id!, key)]), key);
+    }
+
+    /// <summary>Returns the job that a reservation names. A reservation has no effect once its job was deleted by hand.</summary>
+    public static async ValueTask<StoreRecord?> FindHolderAsync(this QueueSteps steps, StoreRecord? reservation) =>
+        reservation is not null && steps.Keys.HolderOf(reservation.Value.Span) is { } key ? await steps.ReadAsync(key) : null;
+
+    public static Guard Unchanged(StoreKey key, StoreRecord? record) => record is null ? Guard.NotExists(key) : Guard.RevisionIn(key, record.ModifyRevision);
+
+    /// <summary>Moves a job to a state. A record that is not a job can only be dead.</summary>
+    public static JobMove MoveTo(this QueueSteps steps, StoredJob from, byte[] state, WallTime time, JobRecord? next) =>
+        JobMove.Of(steps.Keys, from, steps.Queues.CreateKey(state, time, from.Token), next);
+
+    /// <summary>Ends a failed attempt. The job waits for the next one, unless it has used up its attempts.</summary>
+    /// <param name="steps">The queue.</param>
+    /// <param name="from">The running job.</param>
+    /// <param name="next">Its record with the error.</param>
+    /// <param name="terms">The terms of its claim.</param>
+    /// <param name="now">The time.</param>
+    public static JobMove Fail(this QueueSteps steps, StoredJob from, JobRecord? next, ClaimTerms terms, WallTime now) =>
+        next is null || from.Attempts >= terms.MaxAttempts
+            ? steps.MoveTo(from, steps.Keys.Dead, now, next is null ? null : next with { Claim = null })
+            : steps.MoveTo(from, steps.Keys.Waiting, next.Lost ? terms.Deadline : now + terms.DelayAfter(from.Attempts), next with { Claim = null });
+}

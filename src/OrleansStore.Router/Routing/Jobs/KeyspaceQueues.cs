@@ -1,0 +1,36 @@
+using OrleansStore.Contract.Jobs;
+using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Reads;
+using OrleansStore.Service.Routing.Routes;
+using OrleansStore.Service.Routing.Scans;
+
+namespace OrleansStore.Service.Routing.Jobs;
+
+/// <summary>The parts of a keyspace's router that queues use. infra/docs/design/jobs.md describes their protocol. Safe for concurrent use.</summary>
+internal sealed class KeyspaceQueues(
+    RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader, KeyspaceScanner scanner, Func<IStoreService> service)
+{
+    private int _sequence;
+
+    /// <summary>The context of the work that is done for no single caller.</summary>
+    public static RequestContext Background { get; } = new(TimeSpan.FromSeconds(5), InternalPrincipal.Store);
+
+    public RouterEnvironment Environment => environment;
+
+    public KeyspaceRoutes Routes => routes;
+
+    public BucketReader Reader => reader;
+
+    public KeyspaceScanner Scanner => scanner;
+
+    public IStoreService Service => service();
+
+    /// <summary>Returns a key that has never been used. It sorts after the keys that clients or this process have made for the same millisecond.</summary>
+    public StoreKey CreateKey(byte[] state, WallTime time, string token) => QueueKeys.JobAt(
+        state,
+        QueueKeys.ToDate(time).AddTicks(TimeSpan.TicksPerMillisecond - 1),
+        $"s{Interlocked.Increment(ref _sequence):x8}{environment.Random.NextUInt64():x16}",
+        token);
+
+    public string CreateToken() => $"{environment.Random.NextUInt64():x16}{environment.Random.NextUInt64():x16}";
+}

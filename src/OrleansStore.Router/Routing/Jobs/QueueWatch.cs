@@ -1,0 +1,146 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.ExceptionServices;
+using OrleansStore.Contract.Jobs;
+using OrleansStore.Service.Work;
+
+namespace OrleansStore.Service.Routing.Jobs;
+
+/// <summary>The claims that wait for the jobs of one queue in this process, and the watch that they share. Safe for concurrent use.</summary>
+/// <remarks>Only the first claim in the line is woken by changes and timers, and it wakes the next when it leaves.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and may be cancelled after the watch has ended.")]
+internal sealed class QueueWatch(KeyspaceQueues queues, QueueKeys keys)
+{
+    private const int Capacity = 2 * ScanRequest.MaxLimit;
+
+    // It bridges the time in which all workers are busy.
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(30);
+
+    private readonly JobDispatcher _dispatcher = new(keys, Capacity, isShared: true);
+    private readonly CancellationTokenSource _idle = new();
+
+    // It is also the lock of the next two fields.
+    private readonly LinkedList<Signal> _line = [];
+    private MonotonicTime _leftAt = queues.Environment.Now;
+    private volatile bool _hasEnded;
+    private volatile bool _isOpen;
+    private volatile ExceptionDispatchInfo? _failure;
+
+    /// <summary>Follows the queue until no claim has needed it for a while, or until the watch ends. The claims learn of a failure.</summary>
+    public async Task RunAsync()
+    {
+        using var timer = queues.Environment.Time.CreateTimer(_ => EndIfIdle(), state: null, IdleTime, IdleTime);
+        try
+        {
+            var request = WatchRequest.ForRange(NamespaceId.Default, keys.All) with { IncludeValues = false };
+            await foreach (var received in queues.Service.WatchAsync(request, KeyspaceQueues.Background, _idle.Token))
+            {
+                var matters = received.Kind == WatchEventKind.Open;
+                _isOpen |= matters;
+                foreach (var change in received.Changes?.Changes ?? [])
+                {
+                    matters |= _dispatcher.Apply(change);
+                }
+
+                if (matters)
+                {
+                    WakeFirst();
+                }
+            }
+        }
+        catch (OperationCanceledException) when (_idle.IsCancellationRequested)
+        {
+            // No claim is left.
+        }
+        catch (Exception failure)
+        {
+            _failure = ExceptionDispatchInfo.Capture(failure);
+        }
+        finally
+        {
+            _hasEnded = true;
+            WakeFirst();
+        }
+    }
+
+    /// <summary>Claims jobs, and waits for them if necessary. The wait ends early if the watch does.</summary>
+    /// <param name="claim">The claim.</param>
+    /// <param name="createSteps">Starts the timeout of one look at the queue.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async Task<ClaimAnswer?> ClaimAsync(ClaimBody claim, Func<QueueSteps> createSteps, CancellationToken cancellationToken)
+    {
+        var environment = queues.Environment;
+        var (signal, end) = (new Signal(environment.Time), environment.Now + claim.Wait!.Value);
+        LinkedListNode<Signal> place;
+        lock (_line)
+        {
+            // A claim that takes jobs goes before those that would only tell their workers of them.
+            place = claim.Limit == 0 ? _line.AddLast(signal) : _line.AddFirst(signal);
+        }
+
+        try
+        {
+            while (true)
+            {
+                var (next, now) = (signal.Next, claim.Now ?? environment.Wall);
+                if (_hasEnded || (!_isOpen && environment.Now >= end))
+                {
+                    // This look does without the watch, so that a claim with a short wait also gets the jobs that are due.
+                    _failure?.Throw();
+                    return await JobDispatcher.For(keys, claim).TryClaimAsync(createSteps(), claim, now);
+                }
+
+                var answer = _isOpen ? await _dispatcher.TryClaimAsync(createSteps(), claim, now) : null;
+                var left = end - environment.Now;
+                if (answer is not null || (left <= TimeSpan.Zero && _isOpen))
+                {
+                    return answer;
+                }
+
+                // The time of a claim that brings its own stands still.
+                var pause = _isOpen && claim.Now is null && IsFirst(place) ? _dispatcher.FindNextTime(now) - environment.Wall : left;
+                await signal.WaitAsync(next, pause < left ? pause : left, cancellationToken);
+            }
+        }
+        finally
+        {
+            lock (_line)
+            {
+                _line.Remove(place);
+                _leftAt = environment.Now;
+            }
+
+            WakeFirst();
+        }
+    }
+
+    private bool IsFirst(LinkedListNode<Signal> place)
+    {
+        lock (_line)
+        {
+            return _line.First == place;
+        }
+    }
+
+    private void WakeFirst()
+    {
+        lock (_line)
+        {
+            _line.First?.Value.Set();
+        }
+    }
+
+    private void EndIfIdle()
+    {
+        lock (_line)
+        {
+            if (_line.Count > 0 || queues.Environment.Now - _leftAt < IdleTime)
+            {
+                return;
+            }
+
+            _hasEnded = true;
+        }
+
+        _idle.Cancel();
+    }
+}
