@@ -40,6 +40,21 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task DefaultKeyspace_IsRestoredInPlace_OnlyWithReplace()
+    {
+        await using var datacenter = await StartAsync("east");
+        var ostore = new Ostore(datacenter.Address);
+        (await ostore.RunAsync("put", "order", "piano")).Ends(ExitCode.Ok);
+        var id = Assert.Single((await ostore.RunAsync("backup", "create")).Ends(ExitCode.Ok).Lines);
+        (await ostore.RunAsync("put", "order", "flute")).Ends(ExitCode.Ok);
+
+        Assert.Contains("Add --replace", (await ostore.RunAsync("restore", id)).Errors);
+        (await ostore.RunAsync("restore", id, "--replace")).Ends(ExitCode.Ok);
+
+        Assert.Equal("piano", Assert.Single((await ostore.RunAsync("get", "order")).Lines));
+    }
+
+    [Fact]
     public async Task Exclusion_BelongsToTheTarget_UntilItIsEnded()
     {
         await using var datacenter = await StartAsync("east");

@@ -15,7 +15,7 @@ internal sealed class RestoreCommand : CliCommand
     private readonly Option<DateTimeOffset?> _at = TimeOption.Create("--at", "Instead of an id, use the last backup at or before this time.");
     private readonly Option<string?> _target = NewOption.Text("--target", "NAME", "Look only in this target of the server.");
     private readonly Option<string?> _as = NewOption.Text("--as", "NAME", "With --keyspace, restore the keyspace under this name, beside the original.");
-    private readonly Option<bool> _replace = NewOption.Flag("--replace", "Delete existing keyspaces with the same names. The keyspace default must be empty.");
+    private readonly Option<bool> _replace = NewOption.Flag("--replace", "Delete existing keyspaces with the same names, and the data of default.");
     private readonly Option<bool> _withCredentials = NewOption.Flag(
         "--with-credentials", "Also restore tokens and S3 keys, including those that were revoked after the backup.");
 

@@ -14,6 +14,9 @@ internal sealed record KeyspaceRestore(BackupKeyspace Source, KeyspaceWish Spec,
     /// <summary>Whether the keyspace exists, and is loaded in place because it is empty.</summary>
     public bool FillsExisting => Spec.MustExist;
 
+    /// <summary>Whether the buckets delete their records first. This replaces the default keyspace, which cannot be deleted.</summary>
+    public bool Clears { get; init; }
+
     public bool IsDefault => Spec.Name == Keyspace.DefaultName;
 
     /// <summary>The keyspace while it is loaded. It has no quotas, because the original may have exceeded them.</summary>

@@ -120,13 +120,22 @@ internal static class RestorePlan
         return count;
     }
 
-    public static StoreException DefaultIsNotEmpty() => Refuse(
-        $"The keyspace {Keyspace.DefaultName} has records or files, and can be restored only while it is empty. Restore into a new store, or restore it " +
-        $"beside the original with --keyspace {Keyspace.DefaultName} --as NAME.");
+    /// <summary>Changes the plan of the default keyspace so that it replaces the records, the files and the versioned directories.</summary>
+    /// <exception cref="StoreException">That would destroy locked files.</exception>
+    public static KeyspaceRestore Clear(KeyspaceRestore plan, Topology topology)
+    {
+        var present = topology.RulesOf(null).Versions;
+        return present.HasLock && !plan.IsResumed
+            ? throw Refuse($"The keyspace {Keyspace.DefaultName} has object lock. Restore beside it with --keyspace {plan.Source.Name} --as NAME.")
+            : plan with { Clears = true, Spec = present.Count == 0 ? plan.Spec : plan.Spec with { ChangeVersions = _ => plan.Source.GetVersions() } };
+    }
 
-    public static StoreException IsNotEmpty(KeyspaceRestore plan, RestoreSpec spec) => plan.IsDefault ? DefaultIsNotEmpty() : Refuse(
+    public static StoreException IsNotEmpty(KeyspaceRestore plan, RestoreSpec spec) => Refuse(
         $"The keyspace {plan.Spec.Name} exists and is not empty. "
-        + (spec.Prefix.IsEmpty || plan.Spec.Name != plan.Source.Name ? "Add --replace to delete it first, or restore" : "Restore the prefix")
+        + (plan.Clears ? "It has just got object lock. Restore"
+            : spec.Replaces ? "To replace it, upgrade all datacenters and finalize the upgrade. Or restore"
+            : spec.Prefix.IsEmpty || plan.Spec.Name != plan.Source.Name ? "Add --replace to delete it first, or restore"
+            : "Restore the prefix")
         + $" beside it with --keyspace {plan.Source.Name} --as NAME.");
 
     private static KeyspaceRestore PlanKeyspace(RestoreSpec spec, BackupKeyspace source, Topology topology)

@@ -4,6 +4,7 @@ using OrleansStore.Archive.Reading;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Buckets.Restores;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Access.Tables;
@@ -30,6 +31,11 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     {
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         var plans = RestorePlan.Make(spec, SelectVersioning(reader.Manifest), router.Map.Topology, router.Wall);
+        if (spec.Replaces && plans[0].IsDefault && router.Environment.Client.FeatureFloor >= FeatureLevels.Replacement)
+        {
+            plans[0] = RestorePlan.Clear(plans[0], router.Map.Topology);
+        }
+
         RestorePlan.CheckAccess(reader.Manifest.Summary, BackupService.Of(router).StoreId, router.Access.Mode);
         RestorePlan.CheckVersions(plans, router.Map.Topology);
         foreach (var plan in plans.Where(static plan => plan.FillsExisting))
@@ -91,9 +97,9 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     private async Task<List<KeyspaceRestore>> PlanAndCheckDefaultAsync(CancellationToken cancellationToken)
     {
         var plans = await PlanAsync(cancellationToken);
-        return plans[0] is { IsDefault: true, IsResumed: false, Replaces: false }
+        return plans[0] is { IsDefault: true, IsResumed: false, Replaces: false, Clears: false }
             && await router.Statistics.GetUsageAsync(cancellationToken) is not { Records: 0, Files: 0 }
-            ? throw RestorePlan.DefaultIsNotEmpty()
+            ? throw RestorePlan.IsNotEmpty(plans[0], spec)
             : plans;
     }
 
@@ -199,7 +205,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     /// <returns>Whether an earlier attempt has loaded everything.</returns>
     private async Task<bool> BeginAsync(KeyspaceRestore plan, RestoreChannel channel, Revision highest, CancellationToken cancellationToken)
     {
-        var outcome = await channel.BeginAsync(highest, cancellationToken);
+        var outcome = await channel.BeginAsync(highest, plan.Clears, cancellationToken);
         if (outcome == RestoreOutcome.NotEmpty)
         {
             // A caller wrote to the keyspace just before it was closed. No keyspace has been deleted or loaded yet.

@@ -14,4 +14,7 @@ internal enum RestorePhase : byte
 
     /// <summary>The bucket has no loaded record and serves callers.</summary>
     Aborted = 4,
+
+    /// <summary>The bucket is closed to callers, and the records that the backup replaces are being removed.</summary>
+    Clearing = 5,
 }

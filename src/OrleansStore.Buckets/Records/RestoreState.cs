@@ -14,7 +14,7 @@ internal readonly record struct RestoreState(Epoch Epoch, WallTime Began, Restor
     private static readonly StoreKey Key = new(NamespaceId.System, "restore"u8.ToArray());
 
     /// <summary>Whether the bucket refuses to read and change the records of users.</summary>
-    public bool IsClosed => Phase is RestorePhase.Loading or RestorePhase.Aborting;
+    public bool IsClosed => Phase is RestorePhase.Loading or RestorePhase.Aborting or RestorePhase.Clearing;
 
     /// <summary>Decodes a system record, and returns null if it is a different one.</summary>
     public static RestoreState? Of(PackedRecord record)

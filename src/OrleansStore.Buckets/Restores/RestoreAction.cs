@@ -17,4 +17,7 @@ internal enum RestoreAction : uint
 
     /// <summary>Removes some of the loaded records, and opens the bucket when none is left.</summary>
     Abort = 5,
+
+    /// <summary>Closes a bucket and removes some of its records. When none is left, it acts as <see cref="Begin"/>.</summary>
+    Replace = 6,
 }

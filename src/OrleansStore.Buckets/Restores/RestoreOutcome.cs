@@ -12,7 +12,7 @@ internal enum RestoreOutcome
     /// <summary>The restore has not begun here, was aborted, or was followed by another one. Nothing changed.</summary>
     Aborted = 3,
 
-    /// <summary>The bucket has records of users, so the restore cannot begin. Nothing changed.</summary>
+    /// <summary>The bucket has records of users that must stay, so the restore cannot begin. Nothing changed.</summary>
     NotEmpty = 4,
 
     /// <summary>The step is malformed, or has a record that cannot be restored. Nothing changed.</summary>
@@ -21,6 +21,9 @@ internal enum RestoreOutcome
     /// <summary>The file is not loaded, or the upload that owned its blocks has expired. Nothing changed.</summary>
     FileMissing = 6,
 
-    /// <summary>The abort has more records to remove, and must be repeated.</summary>
+    /// <summary>The step has more records to remove, and must be repeated.</summary>
     Repeat = 7,
+
+    /// <summary>The bucket must first decide a prepared transaction, or raise its feature level. Nothing changed.</summary>
+    Busy = 8,
 }

@@ -36,14 +36,17 @@ internal static class RestoreRules
     {
         if (step.Epoch != state.Epoch)
         {
-            return step.Epoch > state.Epoch && step.Action is RestoreAction.Begin or RestoreAction.Abort ? null : RestoreOutcome.Aborted;
+            return step.Epoch > state.Epoch && step.Action is RestoreAction.Begin or RestoreAction.Replace or RestoreAction.Abort
+                ? null
+                : RestoreOutcome.Aborted;
         }
 
         return (state.Phase, step.Action) switch
         {
             (RestorePhase.Complete, _) => RestoreOutcome.Complete,
-            (RestorePhase.Loading, RestoreAction.Begin) or (RestorePhase.Aborted, RestoreAction.Abort) => RestoreOutcome.Done,
+            (RestorePhase.Loading, RestoreAction.Begin or RestoreAction.Replace) or (RestorePhase.Aborted, RestoreAction.Abort) => RestoreOutcome.Done,
             (RestorePhase.Loading, _) or (RestorePhase.Aborting, RestoreAction.Abort) => null,
+            (RestorePhase.Clearing, RestoreAction.Begin or RestoreAction.Replace or RestoreAction.Abort) => null,
             _ => RestoreOutcome.Aborted,
         };
     }

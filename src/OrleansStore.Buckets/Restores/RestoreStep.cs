@@ -22,18 +22,19 @@ internal readonly record struct RestoreStep(RestoreAction Action, Epoch Epoch, R
     /// <summary>Creates the first step.</summary>
     /// <param name="epoch">The epoch that identifies the restore.</param>
     /// <param name="highest">The highest revision in the backup. The bucket advances beyond it, even if the clock of its leader is behind.</param>
-    public static RestoreStep Begin(Epoch epoch, Revision highest)
+    /// <param name="replaces">Whether the records of the bucket are deleted. Otherwise it must be empty.</param>
+    public static RestoreStep Begin(Epoch epoch, Revision highest, bool replaces = false)
     {
         var argument = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(argument, highest.Value);
-        return new RestoreStep(RestoreAction.Begin, epoch, argument);
+        return new RestoreStep(replaces ? RestoreAction.Replace : RestoreAction.Begin, epoch, argument);
     }
 
     public static bool IsStep(Transaction transaction) => transaction.Operations is [{ Value.Length: >= sizeof(ulong) } head, _] && head.Key == HeadKey;
 
     /// <summary>Whether a transaction is a step that adds no records, and must therefore also work while memory or disk space is short.</summary>
     public static bool Ends(Transaction transaction) =>
-        IsStep(transaction) && (RestoreAction)transaction.Operations[0].Flags is RestoreAction.Finish or RestoreAction.Abort;
+        IsStep(transaction) && (RestoreAction)transaction.Operations[0].Flags is RestoreAction.Finish or RestoreAction.Abort or RestoreAction.Replace;
 
     /// <summary>Decodes a transaction for which <see cref="IsStep"/> holds.</summary>
     public static RestoreStep Of(Transaction transaction)

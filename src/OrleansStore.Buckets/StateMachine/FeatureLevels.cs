@@ -37,6 +37,12 @@ public static class FeatureLevels
     /// <summary>The level from which buckets maintain the indexes of collections.</summary>
     internal const ushort Indexes = RequestSlots;
 
+    /// <summary>The level from which a restore can delete the records of a bucket first.</summary>
+    internal const ushort Replacement = RequestSlots;
+
+    /// <summary>The level from which the entry of a waiter gets the time at which it begins to hold its lock.</summary>
+    internal const ushort GrantTimes = RequestSlots;
+
     /// <summary>The lowest level of a running store. A bucket is below it while it replays an old log, and until its leader is next awake.</summary>
     public const ushort Oldest = GrowingKeyspaces;
 

@@ -40,6 +40,27 @@ public sealed class RestoreStepTests
     }
 
     [Fact]
+    public void Replace_ClearsTheBucketInSteps_AndADelayedCopyDeletesNothing()
+    {
+        var replace = RestoreStep.Begin(Epoch, new Revision(900), replaces: true);
+        for (var i = 0; i < 5000; i++)
+        {
+            _state.Put(_now, $"old-{i}", "1");
+        }
+
+        Assert.Equal(RestoreOutcome.Busy, Send(replace));
+        _state.Apply(new RaiseFeatureLevelCommand(Make.At(_now), FeatureLevels.Replacement));
+        Assert.Equal(RestoreOutcome.Repeat, Send(replace));
+        Assert.True(_state.LastRestore.IsClosed);
+        Assert.Equal([RestoreOutcome.NotEmpty, RestoreOutcome.Aborted, RestoreOutcome.Aborted], [Send(Begin), Send(Load(RecordOf("a"))), Send(Finish)]);
+
+        Run(replace, Load(RecordOf("a")), replace, Finish);
+
+        Assert.Equal(RestoreOutcome.Complete, Send(replace));
+        Assert.Equal((1, "a!"), (_state.GetStatistics().Records, _state.ValueOf("a")));
+    }
+
+    [Fact]
     public void Begin_AdvancesBeyondTheBackup_WhenTheClockOfTheLeaderIsBehind()
     {
         var highest = new Revision((ulong)Make.At(3_600_000).UnixMilliseconds * 1000);

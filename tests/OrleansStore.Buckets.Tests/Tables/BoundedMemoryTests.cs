@@ -72,6 +72,8 @@ public sealed class BoundedMemoryTests
         new("lift", [OrderedStepKind.LiftRevision], state => Run(state, OrderedStep.LiftRevision(new Revision(1_000_000)))),
         new("restore", [RestoreAction.Begin, RestoreAction.Load, RestoreAction.FindFile, RestoreAction.Finish], state => string.Concat(
             Enum.GetValues<RestoreAction>().Select(action => Write(state, new RestoreStep(action, Restore, new byte[8]).ToTransaction())))),
+        new("restore in place", [RestoreAction.Replace], state => Apply(state, new RaiseFeatureLevelCommand(Now, FeatureLevels.Replacement))
+            + Write(state, RestoreStep.Begin(Restore, Revision.None, replaces: true).ToTransaction())),
         new("restore aborted", [RestoreAction.Abort], state => Write(state, new RestoreStep(RestoreAction.Abort, Restore, default).ToTransaction()))
         {
             IsRestoring = true,

@@ -66,7 +66,7 @@ public sealed class InterruptedRestoreTests : IDisposable
         store.RunUntil(() => store.StepOf(1) == "creating keyspaces");
         var write = store.Begin(3, () => store.ExecuteAsync(3, new CommitRequest(Transaction.Of(PutOf("key-1", "mine")), default)));
 
-        Assert.Contains("only while it is empty", Assert.Throws<StoreException>(() => store.Await(operation)).Message);
+        Assert.Contains("default exists and is not empty", Assert.Throws<StoreException>(() => store.Await(operation)).Message);
         Assert.Equal(WriteStatus.Applied, store.Finish(write).Result.Status);
         Assert.Equal("default", store.Keyspaces());
         Assert.Equal(["key-1=mine"], store.List());

@@ -57,8 +57,7 @@ public sealed class RefusedRestoreTests : IDisposable
         var spec = new RestoreSpec(_original.TakeBackup());
 
         Assert.Contains("Add --replace", _original.Refuse(spec).Message, StringComparison.Ordinal);
-        Assert.Contains("only while it is empty", _original.Refuse(spec with { Replaces = true }).Message, StringComparison.Ordinal);
-        Assert.Contains("only while it is empty", _original.Refuse(spec with { Keyspace = "orders", As = "default" }).Message, StringComparison.Ordinal);
+        Assert.Contains("Add --replace", _original.Refuse(spec with { Keyspace = "orders", As = "default" }).Message, StringComparison.Ordinal);
         Assert.Equal(ErrorCode.NotFound, _original.Refuse(spec with { Keyspace = "other" }).Code);
         RestoreSpec[] invalid = [spec with { As = "copy" }, spec with { Keyspace = "orders", As = "a/b" }, spec with { Keyspace = "orders", As = "" }];
         Assert.All(invalid, each => Assert.Equal(ErrorCode.BadRequest, _original.Refuse(each).Code));

@@ -11,7 +11,7 @@ namespace OrleansStore.Buckets.StateMachine.Requests;
 /// <summary>Runs the steps that load the records of a backup. infra/docs/design/files.md describes the protocol.</summary>
 internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journal, RecordTable records, RecordWriter writer, KeyTable keys, PartTable parts)
 {
-    private const int MaxRemovalsPerAbort = 4096;
+    private const int MaxRemovalsPerStep = 4096;
 
     /// <summary>The latest restore of this bucket.</summary>
     public RestoreState LastRestore => records.Own.Restore;
@@ -31,6 +31,8 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
         {
             { Action: RestoreAction.Begin, Argument.Length: sizeof(ulong) } =>
                 CloseForRestore(step.Epoch, BinaryPrimitives.ReadUInt64LittleEndian(step.Argument.Span)),
+            { Action: RestoreAction.Replace, Argument.Length: sizeof(ulong) } =>
+                Replace(step.Epoch, BinaryPrimitives.ReadUInt64LittleEndian(step.Argument.Span)),
             { Action: RestoreAction.Load } => Load(RecordBatch.TryRead(step.Argument.Span)),
             { Action: RestoreAction.FindFile, Argument.Length: > 0 and <= VersionKeys.MaxBytes } =>
                 HasFile(step.Argument) ? RestoreOutcome.Done : RestoreOutcome.FileMissing,
@@ -61,6 +63,23 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
         journal.SkipTo(RevisionAdvance.Choose(new Revision(Math.Max(journal.Revision.Value, highest) + 1), journal.Time));
         keys.RestoreForgottenThrough(journal.Time);
         return SetRestore(new RestoreState(epoch, journal.Time, RestorePhase.Loading));
+    }
+
+    private RestoreOutcome Replace(Epoch epoch, ulong highest)
+    {
+        if (settings.FeatureLevel < FeatureLevels.Replacement || parts.Prepared.Count > 0)
+        {
+            return RestoreOutcome.Busy;
+        }
+
+        // Object lock may have been turned on since the restore was planned.
+        if (highest <= RestoreRules.MaxRevision && !settings.Policy.Versions.HasLock && RemoveSome())
+        {
+            SetRestore(LastRestore with { Epoch = epoch, Phase = RestorePhase.Clearing });
+            return RestoreOutcome.Repeat;
+        }
+
+        return CloseForRestore(epoch, highest);
     }
 
     private RestoreOutcome Load(List<PackedRecord>? batch)
@@ -95,17 +114,22 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
     private RestoreOutcome AbortRestore(Epoch epoch)
     {
         // If the restore never began here, the records belong to users.
+        var hasMore = epoch == LastRestore.Epoch && RemoveSome();
+        SetRestore(LastRestore with { Epoch = epoch, Phase = hasMore ? RestorePhase.Aborting : RestorePhase.Aborted });
+        return hasMore ? RestoreOutcome.Repeat : RestoreOutcome.Done;
+    }
+
+    /// <returns>Whether records may remain.</returns>
+    private bool RemoveSome()
+    {
         var removed = 0;
-        var loaded = epoch == LastRestore.Epoch ? records.FreezeReader().After(null) : [];
-        foreach (var record in loaded.Where(static record => RestoreRules.IsLoaded(record.Namespace)).Take(MaxRemovalsPerAbort))
+        foreach (var record in records.FreezeReader().After(null).Where(static record => RestoreRules.IsLoaded(record.Namespace)).Take(MaxRemovalsPerStep))
         {
             writer.RemoveOne(record, ChangeKind.Delete);
             removed++;
         }
 
-        var hasMore = removed == MaxRemovalsPerAbort;
-        SetRestore(LastRestore with { Epoch = epoch, Phase = hasMore ? RestorePhase.Aborting : RestorePhase.Aborted });
-        return hasMore ? RestoreOutcome.Repeat : RestoreOutcome.Done;
+        return removed == MaxRemovalsPerStep;
     }
 
     private RestoreOutcome SetRestore(RestoreState state)

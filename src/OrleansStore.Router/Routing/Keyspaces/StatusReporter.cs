@@ -30,7 +30,9 @@ internal sealed class StatusReporter(RouterEnvironment environment, KeyspaceRout
             Silo = routes.Silo,
             Silos = [.. topology.Silos.Select(static silo => (silo.Id, silo.Datacenter, silo.Name))],
             Readiness = environment.Status.Readiness,
-            Keyspaces = environment.Status.Removal is null ? [.. topology.Keyspaces.Select(keyspace => HealthOf(map, keyspace, find))] : [],
+            Keyspaces = environment.Status.Removal is null
+                ? [.. ClosedDefault(topology), .. topology.Keyspaces.Select(each => HealthOf(map, each, find))]
+                : [],
         };
     }
 
@@ -44,6 +46,10 @@ internal sealed class StatusReporter(RouterEnvironment environment, KeyspaceRout
     private static IEnumerable<BucketId> BucketsOf(PlacementMap map, Keyspace keyspace) =>
         Enumerable.Range(0, map.Topology.CountOf(keyspace.Id).Value)
             .Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id }).Where(map.Contains);
+
+    // The buckets and the readiness describe the default keyspace, but they do not show that a restore has closed it.
+    private static KeyspaceHealth[] ClosedDefault(Topology topology) =>
+        topology.FindRestore(KeyspaceId.Default) is null ? [] : [new KeyspaceHealth(KeyspaceStatus.Of(topology, null), 0, 0, [])];
 
     private KeyspaceHealth HealthOf(PlacementMap map, Keyspace keyspace, Func<BucketId, LocalReplicaStatus?> find)
     {

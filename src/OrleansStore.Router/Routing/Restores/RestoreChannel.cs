@@ -20,13 +20,14 @@ internal sealed class RestoreChannel(KeyspaceRouter router, RestoreMark mark)
 
     /// <summary>Closes the buckets, unless an earlier attempt has done so.</summary>
     /// <param name="highest">The highest revision of the keyspace in the backup.</param>
+    /// <param name="replaces">Whether the buckets delete their records.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>
     /// <see cref="RestoreOutcome.Done"/>, <see cref="RestoreOutcome.NotEmpty"/>, or <see cref="RestoreOutcome.Complete"/> if everything is loaded.
     /// </returns>
-    public async Task<RestoreOutcome> BeginAsync(Revision highest, CancellationToken cancellationToken)
+    public async Task<RestoreOutcome> BeginAsync(Revision highest, bool replaces, CancellationToken cancellationToken)
     {
-        var outcome = await SendToAllAsync(RestoreStep.Begin(mark.Epoch, highest), static each => each != RestoreOutcome.Done, cancellationToken);
+        var outcome = await SendToAllAsync(RestoreStep.Begin(mark.Epoch, highest, replaces), static each => each != RestoreOutcome.Done, cancellationToken);
         return outcome == RestoreOutcome.NotEmpty ? outcome : Require(outcome);
     }
 
@@ -88,7 +89,7 @@ internal sealed class RestoreChannel(KeyspaceRouter router, RestoreMark mark)
                 case RestoreOutcome.Repeat:
                     since = router.Now;
                     continue;
-                case { } outcome:
+                case { } outcome and not RestoreOutcome.Busy:
                     return outcome;
             }
 
