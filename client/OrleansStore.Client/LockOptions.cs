@@ -31,6 +31,7 @@ public sealed record LockOptions
 
     /// <summary>
     /// A description of this holder that other callers can read, such as its address. At most <see cref="StoreLimits.MaxLockValueBytes"/> as UTF-8.
+    /// The default is the name of the machine and the id of the process, such as <c>web-1:4711</c>.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is too long.</exception>
     public string Value
@@ -42,5 +43,5 @@ public sealed record LockOptions
             ArgumentOutOfRangeException.ThrowIfGreaterThan(Encoding.UTF8.GetByteCount(value), StoreLimits.MaxLockValueBytes, nameof(Value));
             field = value;
         }
-    } = string.Empty;
+    } = $"{Environment.MachineName}:{Environment.ProcessId}";
 }

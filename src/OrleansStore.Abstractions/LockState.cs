@@ -11,7 +11,7 @@ namespace OrleansStore;
 /// </code>
 /// </remarks>
 /// <param name="First">The oldest entry of the wait queue.</param>
-/// <param name="Since">When that entry requested the lock, by the store's clock.</param>
+/// <param name="Since">When that entry got the lock, or began to wait for it, by the store's clock.</param>
 /// <param name="TimeToLive">How long the lock outlives its holder's last keep-alive.</param>
 /// <param name="Value">The value that the holder supplied to describe itself.</param>
 public sealed record LockState(LockToken First, WallTime Since, TimeSpan TimeToLive, ReadOnlyMemory<byte> Value)
@@ -24,6 +24,9 @@ public sealed record LockState(LockToken First, WallTime Since, TimeSpan TimeToL
 
     /// <summary>The number of waiters; 0 if a holder's own record was read.</summary>
     public int Waiters { get; init; }
+
+    /// <summary>The first entries of the wait queue, if they were requested. Each counts itself as one holder or one waiter.</summary>
+    internal IReadOnlyList<LockState>? Queue { get; init; }
 
     /// <summary>Reads a record.</summary>
     /// <exception cref="CorruptionException">The record is not that of a lock.</exception>
@@ -63,6 +66,14 @@ public sealed record LockState(LockToken First, WallTime Since, TimeSpan TimeToL
         var bytes = value.ToArray();
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(CountsOffset), holders);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(CountsOffset + sizeof(int)), waiters);
+        return bytes;
+    }
+
+    /// <summary>A copy of a record's value with another time.</summary>
+    internal static byte[] WithSince(ReadOnlySpan<byte> value, WallTime since)
+    {
+        var bytes = value.ToArray();
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, since.UnixMilliseconds);
         return bytes;
     }
 }

@@ -23,7 +23,7 @@ internal sealed record HeldLockAnswer(StoreKey Name, LockToken Lock, Revision Fe
 /// <param name="Name">The name of the lock, percent-encoded.</param>
 /// <param name="Holder">The fencing token of the first holder.</param>
 /// <param name="Value">The data that describes the first holder, as base64.</param>
-/// <param name="Since">When the first holder requested the lock.</param>
+/// <param name="Since">When the first holder got the lock.</param>
 /// <param name="Ttl">How long the lock outlives the first holder's last keep-alive.</param>
 /// <param name="Holders">How many callers hold the lock.</param>
 /// <param name="Waiters">How many callers wait for it.</param>
@@ -32,7 +32,19 @@ internal sealed record LockStateAnswer(StoreKey Name, Revision Holder, byte[] Va
     /// <summary><c>name</c> as plain text, if that differs and is valid UTF-8. Pass it to a client that encodes its parameters.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? NameText => PlainText.Of(Name);
+
+    /// <summary>With <c>queue=true</c>: the holders, and then the waiters in their order. It has at most 1,000 entries.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LockQueueEntry>? Queue { get; init; }
 }
+
+/// <summary>A holder of a lock, or a waiter.</summary>
+/// <param name="Fence">Its fencing token.</param>
+/// <param name="Holds">Whether it holds the lock.</param>
+/// <param name="Value">The data that describes it, as base64.</param>
+/// <param name="Since">When it got the lock, or began to wait.</param>
+/// <param name="Ttl">How long the lock outlives its last keep-alive.</param>
+internal sealed record LockQueueEntry(Revision Fence, bool Holds, byte[] Value, WallTime Since, TimeSpan Ttl);
 
 /// <summary>A request for a lease.</summary>
 /// <param name="Ttl">How long the lease outlives its last keep-alive: from 1s to 36500d.</param>

@@ -126,7 +126,7 @@ internal static class StoreRoutes
         api.Get("/v1/locks", "listLocks", ListingHandler.ListLocksAsync, "Lists the locks that are held, shorter names first.")
             .With(Prefix, Limit, Cursor).Returns<PageAnswer<LockStateAnswer>>();
         api.Get("/v1/locks/{**name}", "showLock", HeldLockHandler.ShowAsync, "Shows who holds a lock.")
-            .With(LockName, BucketHeader).Returns<LockStateAnswer>().Fails(NotFound);
+            .With(LockName, Flag("queue", "Also lists each holder and waiter."), BucketHeader).Returns<LockStateAnswer>().Fails(NotFound);
         api.Post("/v1/locks/{**name}", "takeLock", LockHandler.TakeAsync, "Takes a lock, or waits for it.")
             .With([LockName, .. Idempotency, BucketHeader]).Body(typeof(AcquireLockBody), isRequired: false).Fails(LockHeld, LockLost)
             .Returns<HeldLockAnswer>(201, "The caller holds the lock.").Returns<HeldLockAnswer>(202, "With `queue`: the caller is in the wait queue.");

@@ -12,7 +12,7 @@ namespace OrleansStore.Cli.Locks;
 /// <summary>The arguments that <c>lock</c> and <c>elect</c> share: the lock's name, its options, and the command to run.</summary>
 internal sealed class LockArguments
 {
-    private static readonly TimeSpan DefaultTimeToLive = new LockOptions().TimeToLive;
+    private static readonly LockOptions Defaults = new();
 
     private readonly Argument<string> _name = new("NAME")
     {
@@ -20,11 +20,11 @@ internal sealed class LockArguments
     };
 
     private readonly Argument<string[]> _command;
-    private readonly Option<string?> _value = NewOption.Text("--value", "TEXT", "Text that identifies this holder to others, such as its address.");
+    private readonly Option<string?> _value = NewOption.Text("--value", "TEXT", "Text that identifies this holder to others. Default: HOST:PID.");
     private readonly DefaultedOption<TimeSpan> _timeToLive = DurationOption.Create(
         "--ttl",
         "How long the lock lasts after this process dies or loses its connection to the store.",
-        DefaultTimeToLive,
+        Defaults.TimeToLive,
         StoreLimits.MinLockTimeToLive,
         StoreLimits.MaxLockTimeToLive);
 
@@ -52,7 +52,8 @@ internal sealed class LockArguments
     /// <exception cref="UsageException">The text is not a valid name.</exception>
     public StoreKey ReadName(ParseResult arguments) => KeyText.Parse(arguments.GetValue(_name)!);
 
-    public LockOptions ReadOptions(ParseResult arguments) => new() { TimeToLive = _timeToLive.Read(arguments), Value = arguments.GetValue(_value) ?? "" };
+    public LockOptions ReadOptions(ParseResult arguments) =>
+        new() { TimeToLive = _timeToLive.Read(arguments), Value = arguments.GetValue(_value) ?? Defaults.Value };
 
     /// <summary>Counts the last arguments that go to the command byte for byte: those of the command, if it follows <c>--</c>.</summary>
     public int CountPassedThrough(ParseResult arguments) =>

@@ -54,6 +54,23 @@ internal readonly record struct LockQueue(int Count, int Holders, PackedRecord F
         return false;
     }
 
+    /// <summary>Returns the entries that have become holders through the removal of an entry.</summary>
+    public static List<PackedRecord> FindPromoted(RecordReader records, PackedRecord removed)
+    {
+        var place = new StoreKey(removed.Namespace, removed.Key);
+        var (cursor, promoted, permits, ahead) = (Begin(records, place), new List<PackedRecord>(), 0u, 0);
+        for (; TryNext(ref cursor, place, out var record) && (permits = ahead == 0 ? record.Flags : permits) == record.Flags && ahead < permits; ahead++)
+        {
+            // A holder has waited for the removed entry if that had another number of permits, or took the last one.
+            if (record.Key.Span.SequenceCompareTo(removed.Key.Span) > 0 && (removed.Flags != permits || ahead == permits - 1))
+            {
+                promoted.Add(record);
+            }
+        }
+
+        return promoted;
+    }
+
     private static TreeCursor<ByKey> Begin(RecordReader records, StoreKey place)
     {
         var line = LockToken.LineOf(place).Span;

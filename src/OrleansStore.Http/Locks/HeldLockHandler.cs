@@ -33,9 +33,9 @@ internal static class HeldLockHandler
     /// <summary>Shows the holder of a lock. This does not count as a keep-alive.</summary>
     public static async Task ShowAsync(Exchange exchange)
     {
-        exchange.ReadQuery();
-        var reply = await exchange.CoordinateAsync(new GetLockRequest(LockTarget.ReadName(exchange)), isWrite: false);
-        await (reply.Value is { } state ? Reply.JsonAsync(exchange, ToAnswer(state)) : exchange.RefuseAsync(reply, NotHeld));
+        var listsQueue = exchange.ReadQuery("queue").Flag(0, "queue") == true;
+        var reply = await exchange.CoordinateAsync(new GetLockRequest(LockTarget.ReadName(exchange)) { ListsQueue = listsQueue }, isWrite: false);
+        await (reply.Value is { } state ? Reply.LongJsonAsync(exchange, ToAnswer(state)) : exchange.RefuseAsync(reply, NotHeld));
     }
 
     /// <summary>Releases a lock with its token, or takes it away from its holder.</summary>
@@ -65,5 +65,9 @@ internal static class HeldLockHandler
     }
 
     public static LockStateAnswer ToAnswer(LockState state) =>
-        new(state.First.Name, state.First.Fence, state.Value.ToArray(), state.Since, state.TimeToLive, state.Holders, state.Waiters);
+        new(state.First.Name, state.First.Fence, state.Value.ToArray(), state.Since, state.TimeToLive, state.Holders, state.Waiters)
+        {
+            Queue = state.Queue?
+                .Select(static each => new LockQueueEntry(each.First.Fence, each.Holders > 0, each.Value.ToArray(), each.Since, each.TimeToLive)).ToList(),
+        };
 }

@@ -23,6 +23,9 @@ internal sealed class GetLockRequest(StoreKey name) : CompositeRequest<Coordinat
 {
     private KeyspaceRights? _limits;
 
+    /// <summary>Whether the reply also has the first page of the wait queue, which costs a scan.</summary>
+    public bool ListsQueue { get; init; }
+
     public override string AuditName => "get-lock";
 
     public override void RequireAccess(AccessCheck access)
@@ -32,6 +35,34 @@ internal sealed class GetLockRequest(StoreKey name) : CompositeRequest<Coordinat
     }
 
     public override async ValueTask<CoordinationReply<LockState>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
+    {
+        if (!ListsQueue)
+        {
+            return await ReadAsync(store, context, cancellationToken);
+        }
+
+        // Both steps run at once, so that they share the timeout.
+        var scan = new ScanRequest(NamespaceId.System, LockToken.LineOf(LockToken.KeyOf(name)), limit: ScanRequest.MaxLimit);
+        var (reading, scanning) = (ReadAsync(store, context, cancellationToken).AsTask(), store.ScanAsync(scan, context, cancellationToken).AsTask());
+        await Task.WhenAll(reading, scanning);
+        var (reply, page) = (await reading, await scanning);
+        return reply.Value is not { } state ? reply
+            : page.Status == ReadStatus.Found ? reply with { Value = state with { Queue = Describe(page.Records) } }
+            : throw new StoreException(ErrorCode.Unavailable, "The wait queue of the lock could not be read. Try again.", isTransient: true);
+    }
+
+    // The flags of an entry are its number of permits. The nonces are left out, because they would let the caller act for the owners.
+    private List<LockState> Describe(IReadOnlyList<StoreRecord> queue)
+    {
+        var holders = queue.TakeWhile((entry, ahead) => entry.Flags == queue[0].Flags && ahead < entry.Flags).Count();
+        return
+        [
+            .. queue.Select(LockState.Of).Select((entry, ahead) =>
+                entry with { First = new(name, entry.First.Fence, nonce: 0), Holders = ahead < holders ? 1 : 0, Waiters = ahead < holders ? 0 : 1 }),
+        ];
+    }
+
+    private async ValueTask<CoordinationReply<LockState>> ReadAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
     {
         var reply = await CoordinationSteps.ReadAsync(store, LockToken.KeyOf(name), LockState.Of, CoordinationStatus.NotFound, context, cancellationToken);
         if (reply.Value is not { } state || _limits?.Covers(KeyRights.Write, name.Bytes.Span) != false)

@@ -196,6 +196,7 @@ internal sealed class RecordWriter(
         if (removed.IsLockEntry)
         {
             Delete(LockCheckpoint.KeyOf(key));
+            NoteGrants(removed);
         }
         else if (LeaseReference.TryRead(key.Bytes.Span, out var lease))
         {
@@ -206,6 +207,16 @@ internal sealed class RecordWriter(
         {
             EndOwned(lease, LocalLease.Read(removed.Value.Span));
             EndInRegisteredBuckets(lease);
+        }
+    }
+
+    /// <summary>Gives new holders of a lock the present time. An event would count as their keep-alive, so there is none.</summary>
+    private void NoteGrants(PackedRecord removed)
+    {
+        foreach (var holder in settings.FeatureLevel >= FeatureLevels.GrantTimes ? LockQueue.FindPromoted(records.Reader, removed) : [])
+        {
+            var put = Operation.Put(holder.DetachedKey, LockState.WithSince(holder.Value.Span, journal.Time), flags: holder.Flags);
+            records.Put(PackedRecord.Pack(put, holder.CreateRevision, holder.ModifyRevision, holder.Version, expiresAt: null));
         }
     }
 
