@@ -6,6 +6,11 @@ namespace OrleansStore.Contract;
 /// <param name="Roles">The names of the roles; none by default.</param>
 internal sealed record UserBody(IReadOnlyList<string>? Roles = null);
 
+/// <summary>The roles to add to a user.</summary>
+/// <param name="Roles">The names of the roles.</param>
+/// <param name="Revoke">Roles to remove in the same step. If one part is refused, nothing changes.</param>
+internal sealed record GrantBody(IReadOnlyList<string>? Roles = null, IReadOnlyList<string>? Revoke = null);
+
 /// <summary>A user.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Id">The id that the store assigned, as 16 hexadecimal digits.</param>

@@ -100,6 +100,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(StopReport)), JsonSerializable(typeof(OkToStopAnswer)), JsonSerializable(typeof(SilosAnswer))]
 [JsonSerializable(typeof(EndpointsAnswer)), JsonSerializable(typeof(TopologyAnswer)), JsonSerializable(typeof(VersionAnswer))]
 [JsonSerializable(typeof(PutAnswer)), JsonSerializable(typeof(IncrementAnswer)), JsonSerializable(typeof(ScanAnswer)), JsonSerializable(typeof(WatchAnswer))]
+[JsonSerializable(typeof(GrantBody))]
 [JsonSerializable(typeof(UserBody)), JsonSerializable(typeof(UsersAnswer)), JsonSerializable(typeof(RoleBody)), JsonSerializable(typeof(RolesAnswer))]
 [JsonSerializable(typeof(CredentialBody)), JsonSerializable(typeof(CredentialsAnswer)), JsonSerializable(typeof(CallerAnswer))]
 [JsonSerializable(typeof(AccessModeBody)), JsonSerializable(typeof(AccessModeAnswer)), JsonSerializable(typeof(AccessStatusAnswer))]

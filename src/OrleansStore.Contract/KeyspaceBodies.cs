@@ -17,10 +17,11 @@ namespace OrleansStore.Contract;
 /// <param name="Sessions">A member of the response, which is ignored.</param>
 /// <param name="Watches">A member of the response, which is ignored.</param>
 /// <param name="BucketsInUse">How many of its 64 buckets a new growing keyspace uses at first. It is ignored for an existing keyspace.</param>
+/// <param name="FixedRing">A member of the response, which is ignored.</param>
 internal sealed record KeyspaceBody(
     int? Buckets = null, string? Primary = null, string? Name = null, long? Id = null, bool? FollowsCallers = null, string? State = null,
     int? SplittingTo = null, long? Bytes = null, long? Records = null, long? Files = null, long? FileBytes = null, long? Locks = null, long? Leases = null,
-    long? Sessions = null, long? Watches = null, int? BucketsInUse = null)
+    long? Sessions = null, long? Watches = null, int? BucketsInUse = null, bool? FixedRing = null)
 {
     private const int MaxNames = 64;
 
@@ -149,13 +150,14 @@ internal sealed record KeyspaceBody(
 /// <param name="Sessions">With <c>usage=true</c>: how many write sessions its buckets hold, if any.</param>
 /// <param name="Watches">With <c>usage=true</c>: how many watches it has at this silo, if any.</param>
 /// <param name="BucketsInUse">For a growing keyspace: how many of its buckets it uses.</param>
+/// <param name="FixedRing">True if its primary was set to <c>ring</c>. Without it, that value of <c>primary</c> stands for <c>auto</c>.</param>
 internal sealed record KeyspaceAnswer(
     string Name, uint Id, int Buckets, string Primary, string State, bool FollowsCallers = false, IReadOnlyList<string>? Synchronous = null,
     IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
     long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null, int? FileCopies = null,
     int? InlineBytes = null, bool? Compression = null, long? QuotaFileBytes = null, long? Files = null, long? FileBytes = null,
     long? SplitBytes = null, int? MaxBuckets = null, int? SplittingTo = null, string? Reads = null, long? Locks = null, long? Leases = null,
-    long? Sessions = null, long? Watches = null, int? BucketsInUse = null)
+    long? Sessions = null, long? Watches = null, int? BucketsInUse = null, bool? FixedRing = null)
 {
     public const string Ring = "ring";
     public const string Deleting = "deleting";

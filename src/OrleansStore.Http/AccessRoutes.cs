@@ -37,8 +37,8 @@ internal static class AccessRoutes
             .Returns<UserAnswer>(200, "Replaced.").Returns<UserAnswer>(201, "Created.").Fails(NotFound, Unsafe, OutcomeUnknown);
         api.Delete("/v1/access/users/{name}", "deleteUser", UserHandler.DeleteAsync, "Deletes a user and all its credentials.")
             .With(Name).Returns(204, "Deleted.").Fails(NotFound, Unsafe, OutcomeUnknown);
-        api.Post("/v1/access/users/{name}/grant", "grantRoles", UserHandler.GrantAsync, "Adds roles to a user.")
-            .With(Name).Body(typeof(UserBody)).Returns<UserAnswer>().Fails(NotFound, OutcomeUnknown);
+        api.Post("/v1/access/users/{name}/grant", "grantRoles", UserHandler.GrantAsync, "Adds roles to a user, and can remove others in the same step.")
+            .With(Name).Body(typeof(GrantBody)).Returns<UserAnswer>().Fails(NotFound, Unsafe, OutcomeUnknown);
         api.Post("/v1/access/users/{name}/revoke", "revokeRoles", UserHandler.RevokeAsync, "Removes roles from a user, which must have all of them.")
             .With(Name).Body(typeof(UserBody)).Returns<UserAnswer>().Fails(NotFound, Unsafe, OutcomeUnknown);
     }

@@ -68,7 +68,9 @@ internal static class FileRoutes
             .Returns(304, "The caller already has this version.").Fails(NotFound, Compacted, FileDamaged);
         api.Put(OneFile, "putFile", FileWriteHandler.PutAsync, "Creates or replaces a file.")
             .WithDescription("The body is streamed, and the deadline counts from its last progress. An upload that breaks off changes nothing.")
-            .With([FilePath, Checksum, Metadata, .. WriteOptions]).Body(json: null, isRequired: false).ReturnsFile();
+            .With(FilePath, Checksum, Metadata)
+            .With(Flag("keep", "Keeps the content type, metadata, expiry and lease of a present file unless they are given, and its S3 headers and tags."))
+            .With(WriteOptions).Body(json: null, isRequired: false).ReturnsFile();
         api.Post(OneFile, "changeFile", FileWriteHandler.PostAsync, "Appends to a file, or moves, copies or undeletes one.")
             .WithDescription("Give exactly one of `append`, `move-from`, `copy-from` and `undelete`. Conditions apply to the path in the URL.")
             .With(FilePath, Flag("append", "Adds the body, of at most 8 MiB, to the end. A missing file is created."), Checksum, Metadata)

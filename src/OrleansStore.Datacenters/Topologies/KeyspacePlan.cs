@@ -69,7 +69,9 @@ internal static class KeyspacePlan
         {
             throw new StoreException(
                 ErrorCode.PreconditionFailed,
-                isThere ? $"The keyspace {spec.Name} was changed by the topology of epoch {changed}." : $"The keyspace {spec.Name} does not exist yet.");
+                !isThere ? $"The keyspace {spec.Name} does not exist yet."
+                : spec.Expected == Epoch.None ? $"The keyspace {spec.Name} exists already. Nothing was changed."
+                : $"The keyspace {spec.Name} was changed by the topology of epoch {changed}.");
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
     private ContentId _content;
     private IDisposable? _renewal;
 
+    /// <summary>Whether the new bytes keep everything else of a present file that the request does not set.</summary>
+    public bool KeepsRest { get; init; }
+
     private StoreKey Upload => ContentKeys.Of(ContentKind.Upload, _content);
 
     /// <summary>Writes a new file with the bytes of an opened one, and with its description unless another is given.</summary>
@@ -45,7 +48,7 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
         if (await reader.ReadIfShortAsync(scope.InlineBytes, cancellationToken) is { } bytes)
         {
             var inline = NameChange.Put(await CompleteAsync(body, reader, cancellationToken), bytes.Span, terms.Expiry, terms.Lease);
-            return await commit.RunAsync(request ?? Describe(inline.File), _ => new(inline), cancellationToken);
+            return await commit.RunAsync(request ?? Describe(inline.File), plan => ContinueAsync(plan, inline, bytes), cancellationToken);
         }
 
         _content = ContentId.Create(FileHash.BitsOf(_name.Bytes.Span), scope.Runtime.Random);
@@ -56,7 +59,8 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
             await writer.WriteAsync(reader, cancellationToken);
             await quota.ConfirmAsync(cancellationToken);
             var change = NameChange.Put(await CompleteAsync(body, reader, cancellationToken), [], terms.Expiry, terms.Lease);
-            return result = await commit.RunAsync(request ?? Describe(change.File), plan => new(Plan(plan, writer, change)), cancellationToken);
+            return result = await commit.RunAsync(
+                request ?? Describe(change.File), async plan => Plan(plan, writer, await ContinueAsync(plan, change, default)), cancellationToken);
         }
         finally
         {
@@ -67,9 +71,23 @@ internal sealed class FilePut(FileScope scope, StoreFileInfo file, FileTerms ter
                 scope.Start("abort the upload of a put", async (records, token) => await records.WriteAsync(Transaction.Of(Operation.Delete(Upload)), token));
             }
         }
+
+        async ValueTask<NameChange> ContinueAsync(FilePlan plan, NameChange change, ReadOnlyMemory<byte> inlineBytes) =>
+            KeepsRest && await commit.ReadAsync(plan, cancellationToken) is { } name
+                ? NameChange.Continue(name, Inherit(change.File, FileRecordLayout.Decode(name)), inlineBytes.Span, terms)
+                : change;
     }
 
-    private static string Describe(StoreFileInfo written) => FormattableString.Invariant($"put|{written.Size}|{written.Crc32C}|{written.ContentType}");
+    // The entity tag and the checksum describe the former bytes.
+    private static StoreFileInfo Inherit(StoreFileInfo written, StoreFileInfo former) => written with
+    {
+        ContentType = written.ContentType.Length > 0 ? written.ContentType : former.ContentType,
+        Metadata = written.Metadata.Count > 0 ? written.Metadata : former.Metadata,
+        Attributes = CurrentPeriods.Clear(new ProtocolAttributes { Headers = former.Attributes.Headers }.WithHeader(Arrival.Header, value: null)),
+    };
+
+    private string Describe(StoreFileInfo written) =>
+        FormattableString.Invariant($"{(KeepsRest ? "edit" : "put")}|{written.Size}|{written.Crc32C}|{written.ContentType}");
 
     private NameChange Plan(FilePlan plan, ContentWriter writer, NameChange change)
     {

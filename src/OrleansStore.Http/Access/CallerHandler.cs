@@ -30,12 +30,22 @@ internal static class CallerHandler
     public static async Task LogoutAsync(Exchange exchange)
     {
         exchange.ReadQuery();
+
+        // Revoking needs a majority. Without one, the browser must still forget the cookie, which no script can delete.
+        exchange.Http.Response.OnStarting(() =>
+        {
+            if (exchange.Http.Response.StatusCode is < StatusCodes.Status300MultipleChoices or >= StatusCodes.Status500InternalServerError)
+            {
+                LoginCookie.Remove(exchange.Http);
+            }
+
+            return Task.CompletedTask;
+        });
         if (!await exchange.AdministerAsync(new LogoutRequest()))
         {
             throw ProblemException.BadRequest("The credential is not a login, and is still valid. An administrator can revoke it at /v1/access/credentials.");
         }
 
-        LoginCookie.Remove(exchange.Http);
         await Reply.NoContentAsync(exchange);
     }
 }

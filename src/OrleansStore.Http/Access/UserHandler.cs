@@ -27,11 +27,14 @@ internal static class UserHandler
     public static Task PutAsync(Exchange exchange) => AccessInput.PutAsync<UserBody>(
         exchange, (body, mustBeNew) => ChangeAsync(exchange, new PutUserRequest(AccessInput.NameOf(exchange), [.. body.Roles ?? []], mustBeNew)));
 
-    public static async Task GrantAsync(Exchange exchange) =>
-        await ChangeAsync(exchange, new ChangeUserRolesRequest(AccessInput.NameOf(exchange), await ReadRolesAsync(exchange), []));
+    public static async Task GrantAsync(Exchange exchange)
+    {
+        var body = await AccessInput.ReadBodyAsync<GrantBody>(exchange);
+        await ChangeRolesAsync(exchange, [.. body.Roles ?? []], [.. body.Revoke ?? []]);
+    }
 
     public static async Task RevokeAsync(Exchange exchange) =>
-        await ChangeAsync(exchange, new ChangeUserRolesRequest(AccessInput.NameOf(exchange), [], await ReadRolesAsync(exchange)));
+        await ChangeRolesAsync(exchange, [], [.. (await AccessInput.ReadBodyAsync<UserBody>(exchange)).Roles ?? []]);
 
     public static async Task DeleteAsync(Exchange exchange)
     {
@@ -41,9 +44,9 @@ internal static class UserHandler
     }
 
     // A revocation with a forgotten body must not look like a success.
-    private static async ValueTask<ImmutableArray<string>> ReadRolesAsync(Exchange exchange) =>
-        (await AccessInput.ReadBodyAsync<UserBody>(exchange)).Roles is { Count: > 0 } roles
-            ? [.. roles]
+    private static Task ChangeRolesAsync(Exchange exchange, ImmutableArray<string> added, ImmutableArray<string> removed) =>
+        added.Length + removed.Length > 0
+            ? ChangeAsync(exchange, new ChangeUserRolesRequest(AccessInput.NameOf(exchange), added, removed))
             : throw ProblemException.BadRequest("""The body must name at least one role, such as {"roles":["readers"]}. Nothing was changed.""");
 
     private static async Task ChangeAsync(Exchange exchange, StoreRequest<(AccessUser User, bool IsNew)> request)

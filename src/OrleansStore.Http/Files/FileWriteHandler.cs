@@ -11,6 +11,7 @@ namespace OrleansStore.Http.Files;
 internal static class FileWriteHandler
 {
     private const string Append = "append";
+    private const string Keep = "keep";
     private const string MoveFrom = "move-from";
     private const string CopyFrom = "copy-from";
     private const string Undelete = "undelete";
@@ -18,12 +19,13 @@ internal static class FileWriteHandler
     private const string NoAction = $"A POST to a file needs exactly one of {Append}=true, {MoveFrom}=PATH, {CopyFrom}=PATH and {Undelete}=true.";
 
     private static readonly string[] DeleteNames = [LockTarget.TokenParameter];
-    private static readonly string[] PutNames = ["crc32c", FileQuery.MetadataParameters, .. FileWrites.Parameters];
+    private static readonly string[] BodyNames = ["crc32c", FileQuery.MetadataParameters, .. FileWrites.Parameters];
+    private static readonly string[] PutNames = [.. BodyNames, Keep];
 
     // The first name of each selects the action.
     private static readonly string[][] PostNames =
     [
-        [Append, "offset", .. PutNames],
+        [Append, "offset", .. BodyNames],
         [MoveFrom, SourceRevision, .. FileWrites.Parameters],
         [CopyFrom, SourceRevision, .. FileWrites.Parameters],
         [Undelete, "version", .. FileWrites.Parameters],
@@ -33,7 +35,10 @@ internal static class FileWriteHandler
     {
         var query = new FileQuery(exchange, PutNames);
         await using var body = FileBodyStream.Open(exchange);
-        var put = new PutFileRequest(query.Path, body.ToBody(query.Checksum), ReadDescription(exchange, query), FileWrites.ReadTerms(exchange, query));
+        var put = new PutFileRequest(query.Path, body.ToBody(query.Checksum), ReadDescription(exchange, query), FileWrites.ReadTerms(exchange, query))
+        {
+            KeepsRest = query.Flag(Keep),
+        };
         await FileWrites.RunAsync(exchange, put, hasBody: true);
     }
 

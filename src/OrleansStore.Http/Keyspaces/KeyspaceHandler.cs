@@ -95,7 +95,8 @@ internal static class KeyspaceHandler
             acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
             policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes, policy.SplitBytes,
             policy.MaxBuckets, keyspace.SplittingTo, policy.Reads == ReadPolicy.Local ? WireNames.LocalReads : null,
-            IfAny(usage?.Locks), IfAny(usage?.Leases), IfAny(usage?.Sessions), IfAny(usage?.Watches), keyspace.BucketsInUse);
+            IfAny(usage?.Locks), IfAny(usage?.Leases), IfAny(usage?.Sessions), IfAny(usage?.Watches), keyspace.BucketsInUse,
+            keyspace.HasFixedRing ? true : null);
 
         static long? IfAny(long? count) => count > 0 ? count : null;
     }

@@ -30,6 +30,9 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
     /// <summary>The number of buckets that a growing keyspace uses after its completed splits; null for any other keyspace.</summary>
     public int? BucketsInUse { get; init; }
 
+    /// <summary>Whether the ring alone chooses its leaders, whatever the load.</summary>
+    internal bool HasFixedRing { get; init; }
+
     /// <summary>The number of buckets that it has after the running split; null if none is running.</summary>
     internal int? SplittingTo { get; init; }
 
@@ -56,6 +59,7 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
         return status with
         {
             Buckets = plan.Grows ? Math.Max(buckets, SplitPlan.Slots) : buckets,
+            HasFixedRing = status.Primary is null && keyspace is { Rules: { HasAutomaticLeaders: false, FollowsCallers: false } },
             BucketsInUse = plan.Grows ? buckets : null,
             Versions = topology.RulesOf(keyspace).Versions,
             RestoringFrom = topology.FindRestore(id)?.Backup,
