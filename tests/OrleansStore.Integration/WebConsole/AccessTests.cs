@@ -57,6 +57,26 @@ public sealed class AccessTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task RefusedEditOfAUser_ChangesNothing()
+    {
+        await console.CreateUserAsync("clerk", """{"rights":["monitor"]}""");
+        await using var tab = await console.OpenAsync("access");
+        await tab.ClickAsync("Edit user clerk");
+        await tab.Field("admin").CheckAsync();
+        await tab.Field("clerk").UncheckAsync();
+        await console.ChangeAsync("POST", "/v1/access/users/clerk/revoke", """{"roles":["clerk"]}""");
+
+        await tab.AnswerAsync("Save");
+
+        await tab.SeeAsync("does not have the role 'clerk'");
+        Assert.Equal("[]", (await console.SendAsync("GET", "/v1/access/users/clerk"))["roles"]);
+        await console.ChangeAsync("POST", "/v1/access/users/clerk/grant", """{"roles":["clerk"]}""");
+        await tab.AnswerAsync("Save");
+        await tab.SeeAsync("Changed clerk.");
+        Assert.Equal("""["admin"]""", (await console.SendAsync("GET", "/v1/access/users/clerk"))["roles"]);
+    }
+
+    [BrowserFact]
     public async Task Administrator_CreatesAndRevokesAccess()
     {
         await using var tab = await console.OpenAsync("access");

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.Playwright;
+using OrleansStore.Client;
+
 using static Microsoft.Playwright.Assertions;
 
 namespace OrleansStore.Integration.WebConsole;
@@ -18,14 +20,22 @@ public sealed class AdministrationTests(ConsoleFixture console)
         await tab.Field("Default time to live").FillAsync("1h");
         await tab.Field("Quota of records").FillAsync("lots");
         await tab.AnswerAsync("Create");
-        await tab.SeeAsync("Quota of records must be a whole number");
-        await tab.Field("Quota of records").FillAsync("2 GiB");
+        await tab.SeeAsync("Quota of records must be a size");
+        await tab.Field("Quota of records").FillAsync("500MB");
+        await tab.Field("Name").FillAsync("default");
+        await tab.AnswerAsync("Create");
+        await tab.SeeAsync("The keyspace default exists already.");
+        await tab.Field("Name").FillAsync("carts");
         await tab.AnswerAsync("Create");
         await tab.ClickAsync("Edit carts");
+        await Expect(tab.Field("Quota of records")).ToHaveValueAsync("500000000 B");
+        await Expect(tab.Field("Primary")).ToHaveValueAsync("auto");
+        await tab.Field("Primary").FillAsync("ring");
         await tab.Field("Quota of records").FillAsync("");
         await tab.Field("History").FillAsync("2h");
         await tab.AnswerAsync("Save");
         await Expect(tab.Main.GetByText("Default time to live: 1h · History: 2h", new() { Exact = true })).ToBeVisibleAsync();
+        await Expect(tab.Main.Locator("tr", new() { HasText = "carts" })).ToContainTextAsync("ring");
 
         // An edit must not give a permanent record the default time to live.
         await console.ChangeAsync("PUT", "/v1/keyspaces/carts/kv/a?ttl=never", "1");
@@ -59,6 +69,10 @@ public sealed class AdministrationTests(ConsoleFixture console)
         await tab.ClickAsync("Drain dc3");
         await Expect(tab.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("dc3");
         await Expect(tab.Page.Locator("dialog")).ToHaveCountAsync(0);
+
+        await tab.Field("Disks").GetByRole(AriaRole.Button, new() { Name = "Drain" }).First.ClickAsync();
+        await tab.SeeAsync("It is the last active disk there.");
+        await tab.AnswerAsync("Cancel");
 
         await tab.ClickAsync("Edit dc2");
         await tab.Field("Region").FillAsync("europe");
@@ -144,6 +158,33 @@ public sealed class AdministrationTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task Semaphore_NamesEachHolderAndWaiter_WithTheTimeOfAcquiring()
+    {
+        using var store = new HttpStore(new StoreClientOptions { Endpoints = [console.Store.Clients[0].Address], Token = console.RootToken });
+        var options = new LockOptions { Permits = 2, TimeToLive = TimeSpan.FromMinutes(10) };
+        await using var first = await store.AcquireLockAsync("pool", options with { Value = "<b>first" });
+        await using var second = await store.AcquireLockAsync("pool", options);
+        var waiting = store.AcquireLockAsync("pool", options with { Value = "third" });
+        await Until.TrueAsync("the third caller waits", async () => (await console.SendAsync("GET", "/v1/locks/pool"))["waiters"] == "1");
+        var queuedAt = await LastSinceAsync();
+        await using var tab = await console.OpenAsync("locks");
+
+        await tab.ClickAsync("Show pool");
+
+        await Expect(tab.Dialog.Locator("td .code")).ToHaveTextAsync(["<b>first", $"{Environment.MachineName}:{Environment.ProcessId}", "third"]);
+        await Expect(tab.Dialog.Locator(".badge")).ToHaveTextAsync(["holds", "holds", "waits"]);
+        await tab.AnswerAsync("Close");
+        await first.DisposeAsync();
+        await using var third = await waiting;
+        await tab.ClickAsync("Show pool");
+        await Expect(tab.Dialog.Locator(".badge")).ToHaveTextAsync(["holds", "holds"]);
+        Assert.True(await LastSinceAsync() > queuedAt);
+
+        async Task<DateTimeOffset> LastSinceAsync() =>
+            (DateTimeOffset)JsonNode.Parse((await console.SendAsync("GET", "/v1/locks/pool?queue=true"))["queue"])!.AsArray()[^1]!["since"]!;
+    }
+
+    [BrowserFact]
     public async Task Backup_IsTakenRestoredAndVerified_AndItsDamageReachesTheOverview()
     {
         await console.ChangeAsync("PUT", "/v1/kv/saved", "1");
@@ -174,7 +215,18 @@ public sealed class AdministrationTests(ConsoleFixture console)
         await tab.Main.GetByRole(AriaRole.Button, new() { Name = "Verify" }).ClickAsync();
         await Expect(tab.Field("main")).ToContainTextAsync("damaged");
         await tab.GoAsync("overview");
-        await tab.SeeAsync("Backups to main are failing");
+        await tab.SeeAsync("A backup in main is damaged");
+        await tab.SeeAsync("The store works, but needs attention");
+        await Expect(tab.Page).ToHaveTitleAsync("Needs attention · Overview · OrleansStore");
+
+        await tab.GoAsync("backups");
+        var delete = tab.Main.GetByRole(AriaRole.Button, new() { Name = "Delete" });
+        await Expect(tab.Field("main")).ToContainTextAsync("damaged");
+        await Expect(delete).ToHaveCountAsync(0);
+        await tab.ClickAsync("Back up now");
+        await delete.ClickAsync();
+        await tab.AnswerAsync("Delete");
+        await Expect(tab.Page).ToHaveTitleAsync("Backups · OrleansStore");
     }
 
     [BrowserFact]

@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace OrleansStore.Integration.WebConsole;
 
-/// <summary>The console in a browser. Disposing of it fails the test if a script threw, broke the content security policy or called another host.</summary>
+/// <summary>The console in a browser. Disposing of it fails the test if a script threw, broke the content security policy or left its address.</summary>
 internal sealed class ConsoleTab : IAsyncDisposable
 {
     public const int TimeoutMs = 60_000;
@@ -17,7 +17,8 @@ internal sealed class ConsoleTab : IAsyncDisposable
         (Page, _address) = (page, address);
         page.PageError += (_, error) => _complaints.Enqueue(error);
         page.Console += (_, message) => Complain(message.Text, message.Text.Contains("Content Security Policy", StringComparison.Ordinal));
-        page.Request += (_, request) => Complain(request.Url, !request.Url.Contains(address.Authority, StringComparison.Ordinal));
+        page.Request += (_, request) => Complain(
+            request.Url, !request.Url.Contains(address.AbsoluteUri, StringComparison.Ordinal) && !request.Url.StartsWith("blob:", StringComparison.Ordinal));
     }
 
     public IPage Page { get; }
@@ -58,6 +59,27 @@ internal sealed class ConsoleTab : IAsyncDisposable
         await AnswerAsync("Log in");
         await Expect(Page.Locator("dialog.login")).ToHaveCountAsync(0);
     }
+
+    /// <summary>Reaches a control with the Tab key.</summary>
+    public async Task TabToAsync(ILocator target)
+    {
+        for (var presses = 0; !await target.EvaluateAsync<bool>("element => element === document.activeElement"); presses++)
+        {
+            Assert.True(presses < 25, $"Tab does not reach {target}.");
+            await Page.Keyboard.PressAsync("Tab");
+        }
+    }
+
+    /// <summary>Reaches a control with the Tab key, and presses Enter.</summary>
+    public async Task PressAsync(ILocator target)
+    {
+        await TabToAsync(target);
+        await Page.Keyboard.PressAsync("Enter");
+    }
+
+    public async Task UploadAsync(string name, byte[] bytes, string type = "text/plain") =>
+        await (await Page.RunAndWaitForFileChooserAsync(() => ClickAsync("Upload…")))
+            .SetFilesAsync(new FilePayload { Name = name, MimeType = type, Buffer = bytes });
 
     public async Task<(string Name, byte[] Bytes)> DownloadAsync()
     {

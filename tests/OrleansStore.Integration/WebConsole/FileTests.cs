@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Net;
 using System.Text;
 using Microsoft.Playwright;
+
 using static Microsoft.Playwright.Assertions;
 
 namespace OrleansStore.Integration.WebConsole;
@@ -39,8 +41,7 @@ public sealed class FileTests(ConsoleFixture console)
         await tab.AnswerAsync("Delete");
         await tab.SeeAsync("No file has this prefix.");
 
-        async Task UploadAsync(byte[] content) => await (await tab.Page.RunAndWaitForFileChooserAsync(() => tab.ClickAsync("Upload…")))
-            .SetFilesAsync(new FilePayload { Name = Name, MimeType = "application/octet-stream", Buffer = content });
+        Task UploadAsync(byte[] content) => tab.UploadAsync(Name, content, "application/octet-stream");
     }
 
     [BrowserFact]
@@ -53,8 +54,7 @@ public sealed class FileTests(ConsoleFixture console)
         await tab.AnswerAsync("Save");
         await tab.AnswerAsync("Lock");
         await tab.SeeAsync("governance, 30 days");
-        await (await tab.Page.RunAndWaitForFileChooserAsync(() => tab.ClickAsync("Upload…")))
-            .SetFilesAsync(new FilePayload { Name = "a.txt", MimeType = "text/plain", Buffer = [65] });
+        await tab.UploadAsync("a.txt", [65]);
         await tab.Link("a.txt").ClickAsync();
 
         await ChooseAsync("Protect");
@@ -115,5 +115,108 @@ public sealed class FileTests(ConsoleFixture console)
         var file = await console.SendAsync("GET", Path);
         Assert.Equal(("mine", "owner=a%26b"), (file.Body, file.Headers["OrleansStore-Metadata"]));
         Assert.Equal(HttpStatusCode.NotFound, (await console.SendAsync("GET", "/v1/files/note")).Status);
+    }
+
+    [BrowserFact]
+    public async Task EditAndReplacement_KeepTheHeadersAndTagsOfS3()
+    {
+        using var s3 = console.ConnectToS3();
+        await s3.PutBucketAsync("site");
+        await s3.PutObjectAsync(new()
+        {
+            BucketName = "site", Key = "a.txt", ContentBody = "first", Headers = { CacheControl = "max-age=60" }, Metadata = { ["owner"] = "ada" },
+            TagSet = [new() { Key = "team", Value = "blue" }],
+        });
+        var tags = new HashSet<string> { (await s3.GetObjectMetadataAsync("site", "a.txt")).ETag };
+        await using var tab = await console.OpenAsync("files?name=site/a.txt");
+        await tab.Field("Value").FillAsync("edited");
+        await tab.ClickAsync("Save");
+        await tab.SeeAsync("Saved at revision");
+        await AssertKeptAsync(length: 6);
+
+        // This one is too large to be stored inline.
+        await tab.GoAsync("files?prefix=site/");
+        await tab.UploadAsync("a.txt", new byte[100_000]);
+        await tab.AnswerAsync("Replace");
+        await tab.SeeAsync("Uploaded 1 file.");
+        await AssertKeptAsync(length: 100_000);
+
+        async Task AssertKeptAsync(long length)
+        {
+            var file = await s3.GetObjectMetadataAsync("site", "a.txt");
+            var tag = Assert.Single((await s3.GetObjectTaggingAsync(new() { BucketName = "site", Key = "a.txt" })).Tagging);
+            Assert.Equal((length, "max-age=60", "ada", "blue"), (file.ContentLength, file.Headers.CacheControl, file.Metadata["owner"], tag.Value));
+            Assert.True(tags.Add(file.ETag));
+        }
+    }
+
+    [BrowserFact]
+    public async Task Expiry_IsKeptByTheClockOfTheServer_InAnEditAReplacementAndANewCreation()
+    {
+        const string Path = "/v1/files/timed/a.txt";
+        await console.ChangeAsync("PUT", $"{Path}?ttl=1h&meta.owner=ada", "first");
+        var expires = await ExpiryAsync();
+        await using var tab = await console.OpenAsync("files?prefix=timed/");
+        await tab.Page.EvaluateAsync("() => { const now = Date.now; Date.now = () => now() + 5 * 3600_000; }");
+        await tab.UploadAsync("a.txt", [65]);
+        await tab.AnswerAsync("Replace");
+        await tab.SeeAsync("Uploaded 1 file.");
+        await tab.Link("a.txt").ClickAsync();
+        await tab.Field("Value").FillAsync("22");
+        await tab.ClickAsync("Save");
+        await tab.SeeAsync("Size2 B");
+        Assert.Equal(expires, await ExpiryAsync());
+
+        await tab.Field("Value").FillAsync("333");
+        await console.ChangeAsync("DELETE", Path);
+        await tab.ClickAsync("Save");
+        await tab.SeeAsync("If it had S3 headers or tags");
+        await tab.ClickAsync("Create it again");
+        await tab.SeeAsync("Size3 B");
+
+        await tab.SeeAsync("meta.ownerada");
+        Assert.InRange(await ExpiryAsync(), expires.AddMinutes(-2), expires.AddMinutes(2));
+
+        async Task<DateTimeOffset> ExpiryAsync() =>
+            DateTimeOffset.Parse((await console.ChangeAsync("GET", Path)).Headers["OrleansStore-Expires"], CultureInfo.InvariantCulture);
+    }
+
+    [BrowserFact]
+    public async Task ChangeOfAVersion_AsksBeforeItDiscardsEdits()
+    {
+        await console.ChangeAsync("PUT", "/v1/file-versioning/drafts", """{"state":"enabled"}""");
+        var first = (await console.ChangeAsync("PUT", "/v1/files/drafts/a", "first"))["revision"];
+        await console.ChangeAsync("PUT", "/v1/files/drafts/a", "second");
+        await using var tab = await console.OpenAsync("files?name=drafts/a");
+        await tab.Field("Value").FillAsync("unsaved");
+        await tab.ClickAsync("Show versions");
+        foreach (var action in new[] { "Remove…", "Bring back…" })
+        {
+            await tab.ClickAsync($"{action} version {first}");
+            await Expect(tab.Dialog).ToContainTextAsync("Discard your edits?");
+            await tab.AnswerAsync("Cancel");
+            await Expect(tab.Page.Locator("dialog")).ToHaveCountAsync(0);
+            await Expect(tab.Field("Value")).ToHaveValueAsync("unsaved");
+        }
+
+        await tab.ClickAsync($"Bring back… version {first}");
+        await tab.AnswerAsync("Discard");
+        await tab.AnswerAsync("Bring back");
+        await Expect(tab.Field("Value")).ToHaveValueAsync("first");
+    }
+
+    [BrowserFact]
+    public async Task Upload_UnderAPartialPrefix_IsListed_AndComesBackAfterItsDeletion()
+    {
+        await using var tab = await console.OpenAsync("files?prefix=loose/x");
+        await tab.UploadAsync("a.txt", [65]);
+        await Expect(tab.Link("a.txt")).ToBeVisibleAsync();
+        await console.ChangeAsync("DELETE", "/v1/files/loose/a.txt");
+
+        await tab.Link("Deleted files").ClickAsync();
+        await tab.ClickAsync("Undelete loose/a.txt");
+
+        await tab.SeeAsync("The history has no deleted file");
+        Assert.Equal("A", (await console.SendAsync("GET", "/v1/files/loose/a.txt")).Body);
     }
 }

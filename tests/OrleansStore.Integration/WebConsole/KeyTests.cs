@@ -130,10 +130,10 @@ public sealed class KeyTests(ConsoleFixture console)
         var keyboard = tab.Page.Keyboard;
         await tab.SeeAsync("No lock is held.");
         await keyboard.TypeAsync("gk");
-        await PressAsync(tab.Link("New key"));
-        await TabToAsync(tab.Field("Key"));
+        await tab.PressAsync(tab.Link("New key"));
+        await tab.TabToAsync(tab.Field("Key"));
         await keyboard.TypeAsync("typed/go?");
-        await TabToAsync(tab.Field("Value"));
+        await tab.TabToAsync(tab.Field("Value"));
         await keyboard.TypeAsync("go");
         await keyboard.PressAsync("Control+Enter");
         await Expect(tab.Button("Delete…")).ToBeVisibleAsync();
@@ -141,12 +141,12 @@ public sealed class KeyTests(ConsoleFixture console)
         await keyboard.TypeAsync("gk");
         await Expect(tab.Field("Prefix")).ToBeVisibleAsync();
         await keyboard.TypeAsync("/typed/\n");
-        await PressAsync(tab.Link("go?"));
+        await tab.PressAsync(tab.Link("go?"));
 
         // Neither Escape nor a second Enter deletes anything.
         foreach (var key in new[] { "Escape", "Enter" })
         {
-            await PressAsync(tab.Button("Delete…"));
+            await tab.PressAsync(tab.Button("Delete…"));
             await Expect(tab.Button("Cancel")).ToBeFocusedAsync();
             await keyboard.PressAsync(key);
             await Expect(tab.Page.Locator("dialog")).ToHaveCountAsync(0);
@@ -155,24 +155,9 @@ public sealed class KeyTests(ConsoleFixture console)
 
         Assert.Equal("go", (await console.SendAsync("GET", "/v1/kv/typed/go%3F")).Body);
         await keyboard.PressAsync("Enter");
-        await PressAsync(tab.Button("Delete"));
+        await tab.PressAsync(tab.Button("Delete"));
         await tab.SeeAsync("No key has this prefix.");
         Assert.Equal(HttpStatusCode.NotFound, (await console.SendAsync("GET", "/v1/kv/typed/go%3F")).Status);
-
-        async Task PressAsync(ILocator target)
-        {
-            await TabToAsync(target);
-            await keyboard.PressAsync("Enter");
-        }
-
-        async Task TabToAsync(ILocator target)
-        {
-            for (var presses = 0; !await target.EvaluateAsync<bool>("element => element === document.activeElement"); presses++)
-            {
-                Assert.True(presses < 15, $"Tab does not reach {target}.");
-                await keyboard.PressAsync("Tab");
-            }
-        }
     }
 
     [BrowserFact]
@@ -189,6 +174,107 @@ public sealed class KeyTests(ConsoleFixture console)
 
         await Expect(tab.Main.Locator("tbody .badge")).ToHaveTextAsync(["delete", "put"]);
         await Expect(tab.Main.Locator("img")).ToHaveCountAsync(0);
+    }
+
+    [BrowserFact]
+    public async Task Watch_ShowsTheChangesOfSeveralBucketsInTheirOrder_AfterAPause()
+    {
+        string[] keys = [.. Enumerable.Range(0, 12).Select(static i => $"paused/{i}")];
+        await using var tab = await console.OpenAsync("watch?prefix=paused/");
+        await tab.SeeAsync("Live");
+        await tab.ClickAsync("Pause");
+        foreach (var key in keys)
+        {
+            await console.ChangeAsync("PUT", $"/v1/kv/{key}", "1");
+
+            // Only their times order the changes of different buckets, and those count milliseconds.
+            var written = DateTimeOffset.UtcNow;
+            await Until.TrueAsync("the clock has moved on", () => DateTimeOffset.UtcNow > written.AddMilliseconds(5));
+        }
+
+        await tab.ClickAsync("Resume");
+
+        await Expect(tab.Main.Locator("tbody a")).ToHaveTextAsync(Enumerable.Reverse(keys));
+    }
+
+    [BrowserFact]
+    public async Task WideFlags_SurviveASaveAndAnUndo()
+    {
+        const string Flags = "\"wideFlags\":18446744073709551557";
+        await console.ChangeAsync("POST", "/v1/txn", $$$"""{"then":[{"put":{"key":"consul/wide","text":"1",{{{Flags}}}}}]}""");
+        await using var tab = await console.OpenAsync("keys?name=consul/wide");
+        await tab.SeeAsync("18446744073709551557");
+        await tab.Field("Value").FillAsync("22");
+        await tab.ClickAsync("Save");
+        await tab.SeeAsync("Size2 B");
+        await tab.ClickAsync("Delete…");
+        await tab.AnswerAsync("Delete");
+        await tab.ClickAsync("Undo");
+        await tab.SeeAsync("Restored the key");
+
+        Assert.Contains(Flags, (await console.SendAsync("GET", "/v1/kv?prefix=consul/")).Body, StringComparison.Ordinal);
+    }
+
+    [BrowserFact]
+    public async Task CreatingAgain_KeepsExpiryLeaseAndFlags_OrSaysWhatHasEnded()
+    {
+        var lease = (await console.ChangeAsync("POST", "/v1/leases", """{"ttl":"1h"}"""))["lease"];
+        await console.ChangeAsync("POST", "/v1/txn", $$$"""
+            {"then":[{"put":{"key":"again/timed","text":"1","flags":7,"ttl":"1h"}},{"put":{"key":"again/leased","text":"1","lease":"{{{lease}}}"}}]}
+            """);
+        var before = await console.SendAsync("GET", "/v1/kv/again/timed");
+
+        var timed = await CreateAgainAsync("again/timed", "/v1/kv/again/timed", "editing.Create");
+        var leased = await CreateAgainAsync("again/leased", "/v1/kv/again/leased", "editing.Create");
+        var released = await CreateAgainAsync("again/leased", $"/v1/leases/{lease}", "Its lease has ended");
+
+        Assert.All(["OrleansStore-Flags", "OrleansStore-Expires"], header => Assert.Equal(before.Headers[header], timed.Headers[header]));
+        Assert.Equal((lease, null), (leased.Headers["OrleansStore-Lease"], released.Headers.GetValueOrDefault("OrleansStore-Lease")));
+
+        async Task<Answer> CreateAgainAsync(string key, string deleted, string explanation)
+        {
+            await using var tab = await console.OpenAsync($"keys?name={key}");
+            await tab.Field("Value").FillAsync("mine");
+            await console.ChangeAsync("DELETE", deleted);
+            await Until.TrueAsync("the key is gone", async () => (await console.SendAsync("GET", $"/v1/kv/{key}")).Status == HttpStatusCode.NotFound);
+            await tab.ClickAsync("Save");
+            await tab.SeeAsync(explanation);
+            await tab.ClickAsync("Create it again");
+            await tab.SeeAsync("Saved at revision");
+            return await console.ChangeAsync("GET", $"/v1/kv/{key}");
+        }
+    }
+
+    [BrowserFact]
+    public async Task JsonOnOneLine_IsIndented_AndSavedInItsOwnStyle_AndAConflictShowsAllOfIt()
+    {
+        await console.ChangeAsync("PUT", "/v1/kv/spaced", "{\"a\": 1, \"b\": [2, 3]}\n");
+        await using var tab = await console.OpenAsync("keys?name=spaced");
+        await Expect(tab.Field("Value")).ToHaveValueAsync("{\n  \"a\": 1,\n  \"b\": [\n    2,\n    3\n  ]\n}");
+        await tab.Field("Value").FillAsync("{\n  \"a\": 4,\n  \"b\": \"x,y\"\n}");
+        await console.ChangeAsync("PUT", "/v1/kv/spaced", $$"""{"long":"{{new string('x', 5000)}}","last":true}""");
+        await tab.ClickAsync("Save");
+        await tab.SeeAsync("\"last\": true");
+        await tab.ClickAsync("Overwrite it");
+        await tab.SeeAsync("Saved at revision");
+
+        Assert.Equal("{\"a\": 4, \"b\": \"x,y\"}\n", (await console.SendAsync("GET", "/v1/kv/spaced")).Body);
+    }
+
+    [BrowserFact]
+    public async Task List_FollowsChanges_AndTheKeyspaceStaysBetweenPages()
+    {
+        await console.ChangeAsync("PUT", "/v1/keyspaces/chosen", """{"buckets":1}""");
+        await using var tab = await console.OpenAsync("keys?keyspace=chosen");
+        await tab.SeeAsync("This keyspace has no keys.");
+        await console.ChangeAsync("PUT", "/v1/keyspaces/chosen/kv/elsewhere", "1");
+        await Expect(tab.Link("elsewhere")).ToBeVisibleAsync();
+
+        await tab.Page.Keyboard.TypeAsync("gs");
+        await Expect(tab.Main.Locator("h1")).ToHaveTextAsync("Keyspaces");
+        await tab.Page.Keyboard.TypeAsync("gl");
+
+        await Expect(tab.Field("Keyspace")).ToHaveValueAsync("chosen");
     }
 
     [BrowserFact]

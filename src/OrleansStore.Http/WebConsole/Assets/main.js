@@ -33,7 +33,7 @@ async function start() {
       showLogin();
     } else if (shown !== session.caller.user) {
       shown = session.caller.user;
-      router.show();
+      router.mayDiscard().then(may => may && router.show());
     }
   };
   session.subscribe(follow);

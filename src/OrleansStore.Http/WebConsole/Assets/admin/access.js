@@ -4,7 +4,7 @@ import { confirm } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { list, number, time } from '../ui/format.js';
 import { notice, problem, toast } from '../ui/notices.js';
-import { badge, button, card, code, heading, muted, region, table } from '../ui/widgets.js';
+import { badge, button, card, code, heading, keepFresh, muted, region, table } from '../ui/widgets.js';
 import { credentialsCard } from './credentials.js';
 import { rolesCard } from './roles.js';
 import { usersCard } from './users.js';
@@ -56,6 +56,7 @@ export function accessPage({ signal }) {
       ['status', 'users', 'roles', 'credentials'].map(path => get(`v1/access/${path}`, {}, signal)));
     return [modeCard(status, changing), usersCard(users, roles, changing), rolesCard(roles, changing), credentialsCard(credentials, users, changing)];
   }, signal);
+  keepFresh(all, signal);
   all.element.classList.add('cards');
   return [heading('Access'), all.element];
 }

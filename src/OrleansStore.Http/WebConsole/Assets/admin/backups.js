@@ -1,67 +1,41 @@
 import { call, get, segment } from '../api/http.js';
+import { findWarnings } from '../monitor/backups.js';
+import { monitor } from '../monitor/monitor.js';
 import { ask, confirm } from '../ui/dialogs.js';
-import { h } from '../ui/dom.js';
-import { bytes, count, duration, number, time } from '../ui/format.js';
+import { h, update } from '../ui/dom.js';
+import { bytes, count, duration, list, number, time } from '../ui/format.js';
 import { field, input } from '../ui/forms.js';
-import { notice, toast } from '../ui/notices.js';
-import { badge, button, card, code, empty, facts, heading, meter, muted, region, rowButton, table } from '../ui/widgets.js';
-import { restore } from './restores.js';
+import { notice, problem, toast } from '../ui/notices.js';
+import { badge, button, card, code, empty, facts, heading, keepFresh, meter, muted, region, rowButton, table } from '../ui/widgets.js';
+import { abortRestores, restore } from './restores.js';
 
 const POLL_MS = 2000;
+const LISTING_INTERVAL_MS = 30_000;
 const MAX_OPERATIONS = 8;
 const MAX_SCHEDULED = 3;
 const MAX_BACKUPS = 10_000;
 
-// The alert OrleansStoreBackupStale has the same threshold.
-const STALE_INTERVALS = 5;
-const UNIT_SECONDS = { s: 1, m: 60, h: 3600, d: 86_400 };
-
-// After a listing, the page waits this many times its duration before it lists by itself again.
+// After a listing, the page waits this many times its duration before a scheduled operation makes it list again.
 const REST_FACTOR = 20;
 
 const noTarget = () => ['No target is set up. Start the servers with ', h('code', {}, '--backup-target NAME=file:DIR'), '.'];
 const ageOf = ({ ageSeconds }) => `${duration(ageSeconds)} ago`;
-const secondsOf = every => parseInt(every, 10) * UNIT_SECONDS[every.at(-1)];
-const isStale = ({ schedule, restorable }) => Boolean(schedule && restorable) && restorable.ageSeconds > STALE_INTERVALS * secondsOf(schedule.every);
 const describeSchedule = ({ schedule }) => (schedule ? `every ${schedule.every}, keeps ${schedule.keep}` : 'no schedule');
 
-const ownOf = (target, backups) => backups.filter(backup => backup.target === target.name && backup.own);
-const failureOf = (target, backups) => target.error ?? target.lastError ?? ownOf(target, backups)[0]?.damage;
-
-const findWarnings = target => [
-  isStale(target) && {
-    title: `The newest restorable backup in ${target.name} is ${duration(target.restorable.ageSeconds)} old`,
-    detail: `One is due every ${target.schedule.every}.`,
-    advice: 'Look for failed or slow operations under Backups.',
-  },
-  ...(target.restorable?.shortHistory ?? []).map(keyspace => ({
-    title: `Backups to ${target.name} copy whole buckets of the keyspace ${keyspace}`,
-    detail: 'Its history is too short for the changes between two backups.',
-    advice: `Raise its historyBytes: ostore keyspace set ${keyspace} --history-bytes SIZE`,
-  })),
-].filter(Boolean);
-
-/** Returns the findings for the overview. The silos do not report them, because they would have to read the targets. */
-export const findBackupProblems = ({ targets, backups }) => targets.flatMap(target => [
-  failureOf(target, backups) && {
-    title: `Backups to ${target.name} are failing`,
-    detail: failureOf(target, backups),
-    advice: 'Check the target, and take a new backup under Backups.',
-  },
-  ...findWarnings(target),
-]).filter(Boolean).map(finding => ({ level: 'warning', ...finding }));
-
 /** Shows the newest restorable backup of each target, for the overview. */
-export function drawBackupSummary({ targets, backups }) {
-  const drawTarget = target => {
-    const newest = ownOf(target, backups).find(backup => backup.id === target.restorable?.id);
+export function drawBackupSummary(checked) {
+  if (!checked?.targets) {
+    return checked ? problem(checked.error) : empty('Loading…');
+  }
+
+  const drawTarget = ({ name, readable, every, restorable }) => {
+    const newest = checked.backups.find(backup => backup.target === name && backup.id === restorable?.id);
     return h('div', {},
-      h('p.lead', {}, target.restorable ? `Last one ${ageOf(target.restorable)} ` : 'No backup ',
-        failureOf(target, backups) && badge('critical', 'failing'), isStale(target) && badge('warning', 'stale')),
-      h('p.muted', {}, `${target.name}: ${describeSchedule(target)}`),
+      h('p.lead', {}, restorable ? `Last one ${ageOf(restorable)}` : readable ? 'No backup' : 'Unknown'),
+      h('p.muted', {}, `${name}: ${every ? `every ${every}` : 'no schedule'}`),
       newest && h('p.muted', {}, `${count(newest.records, 'record')}, ${bytes(newest.storedBytes)}`));
   };
-  return h('div.stack', {}, targets.length > 0 ? targets.map(drawTarget) : [h('p.lead', {}, 'No backups'), h('p.muted', {}, noTarget())]);
+  return h('div.stack', {}, checked.targets.length > 0 ? checked.targets.map(drawTarget) : [h('p.lead', {}, 'No backups'), h('p.muted', {}, noTarget())]);
 }
 
 function editSchedule({ name, schedule }) {
@@ -103,10 +77,14 @@ const timeOf = ({ time: end, period }) => (period
 function targetCard(target, backups, changing) {
   const query = { target: encodeURIComponent(target.name) };
   const verify = backup => call('POST', `v1/backups/${segment(backup.id)}/verify`, { query });
+
+  // The store refuses to delete it.
+  const newest = backups.find(backup => backup.target === target.name && backup.own);
   const buttonsOf = backup => [
     rowButton('Verify', backup.id, changing(() => verify(backup), 'The check has begun.')),
     rowButton('Restore', backup.id, changing(() => restore(target, backup), 'The restore has begun.')),
-    backup.own && !backup.period && rowButton('Delete', backup.id, changing(() => remove(backup), 'The deletion has begun.'), 'danger'),
+    backup.own && !backup.period && backup !== newest
+      && rowButton('Delete', backup.id, changing(() => remove(backup), 'The deletion has begun.'), 'danger'),
   ];
   const actions = [
     target.schedule && button('Stop the schedule…', changing(() => removeSchedule(target), 'Stopped the schedule.'), { kind: 'small.danger' }),
@@ -114,13 +92,14 @@ function targetCard(target, backups, changing) {
     button('Restore to a time…', changing(() => restore(target), 'The restore has begun.'), { kind: 'small' }),
     button('Back up now', changing(() => call('POST', 'v1/backups', { query }), 'The backup has begun.'), { kind: 'small.primary' }),
   ];
+  const warnings = target.error ? [] : findWarnings({ ...target, readable: true, every: target.schedule?.every });
   return card(target.name, actions,
     h('div.stack', {},
       facts([
         ['Location', code(target.location)], ['Schedule', describeSchedule(target)], ['Next', target.nextDue && time(target.nextDue)],
         ['Newest restorable', target.restorable && ageOf(target.restorable)],
       ]),
-      findWarnings(target).map(({ title, detail, advice }) => notice('warning', `${title}. ${detail} ${advice}`)),
+      warnings.map(({ title, detail, advice }) => notice('warning', `${title}. ${detail} ${advice}`)),
       [target.error, target.lastError].filter(Boolean).map(failure => notice('critical', failure))),
     table([
       ['Time', timeOf],
@@ -155,6 +134,24 @@ function latestOf(operations) {
   return operations.filter(each => each.state === 'running' || each === upkeep || requested.includes(each) || backups.includes(each));
 }
 
+function cancel({ id, kind }) {
+  const submit = () => call('DELETE', `v1/backup-operations/${segment(id)}`);
+  const text = 'Once it has begun to load, its keyspaces refuse all requests until you repeat it or give it up. Data that it has replaced does not come back.';
+  return kind === 'restore' ? confirm({ title: 'Cancel this restore?', text, action: 'Cancel the restore', submit }) : submit();
+}
+
+/** Creates the notice about keyspaces that a restore has closed. That may have happened through any datacenter. */
+function closedKeyspaces(changing, signal) {
+  const element = h('div.failure');
+  monitor.subscribe(() => {
+    const names = (monitor.state?.status?.keyspaces ?? []).filter(each => each.state === 'restoring').map(each => each.name);
+    const text = `A restore has closed ${list(names)}. If it has stopped, repeat it with the same options to continue.`;
+    update(element, names.length > 0 && notice('warning', text,
+      h('div.actions', {}, button('Give up the restore…', changing(abortRestores, 'The restore is being given up.'), { kind: 'danger' }))));
+  }, signal);
+  return element;
+}
+
 export function backupsPage({ signal }) {
   const changing = (action, message) => async () => {
     if (await action()) {
@@ -181,23 +178,24 @@ export function backupsPage({ signal }) {
     ];
   }, signal);
 
-  // Listing the backups reads their targets, so it is repeated only when an operation has ended.
+  // Listing the backups reads their targets, so it is repeated rarely, and when an operation has ended.
   let ended = null;
   const operations = region(async () => {
     const all = (await get('v1/backup-operations', {}, signal)).operations;
-    const now = all.filter(each => each.state !== 'running').map(each => each.id).join();
-    ended ??= now;
-    if (ended !== now && Date.now() >= restsUntil) {
-      ended = now;
+    const now = all.filter(each => each.state !== 'running');
+    const news = now.filter(each => ended && !ended.has(each.id));
+    ended ??= new Set(now.map(each => each.id));
+    if (news.some(each => !each.scheduled || Date.now() >= restsUntil)) {
+      ended = new Set(now.map(each => each.id));
       targets.refresh();
+      monitor.restart();
     }
 
-    const cancel = ({ id, state }) => state === 'running'
-      && rowButton('Cancel', id, changing(() => call('DELETE', `v1/backup-operations/${segment(id)}`), 'Cancelled the operation.'), 'danger');
-    return table([...OPERATIONS, ['', cancel, 'buttons']], latestOf(all), 'This process has run no operation.');
+    const buttonOf = each => each.state === 'running' && rowButton('Cancel', each.id, changing(() => cancel(each), 'Cancelled the operation.'), 'danger');
+    return table([...OPERATIONS, ['', buttonOf, 'buttons']], latestOf(all), 'This process has run no operation.');
   }, signal);
-  const timer = setInterval(() => document.hidden || ended === null || operations.refresh(), POLL_MS);
-  signal.addEventListener('abort', () => clearInterval(timer));
+  keepFresh(operations, signal, POLL_MS);
+  keepFresh(targets, signal, LISTING_INTERVAL_MS);
   targets.element.classList.add('cards');
-  return [heading('Backups'), targets.element, card('Operations', muted('of this process'), operations.element)];
+  return [heading('Backups'), closedKeyspaces(changing, signal), targets.element, card('Operations', muted('of this process'), operations.element)];
 }

@@ -12,6 +12,11 @@ const WARNINGS = {
   lost: 'Its copies are made anew on other disks. If it comes back, it is emptied.',
 };
 
+const LAST_DISK = 'It is the last active disk there. A drain never lowers the number of copies, so it cannot finish for files that have a copy in every '
+  + 'datacenter. Add another disk first.';
+
+const isLast = (disk, all) => !all.some(each => each !== disk && each.datacenter === disk.datacenter && each.state === 'active' && !each.failed);
+
 // In an outage the store waits most of the timeout for the counts of blocks before it lists the disks without them.
 export const listDisks = signal => call('GET', 'v1/disks', { signal, timeout: 4000 });
 
@@ -44,35 +49,35 @@ export function drawDiskSummary(answer) {
 }
 
 export function disksCard(signal) {
-  async function change(disk, verb, action) {
+  async function change(disk, verb, action, caveat) {
     const submit = () => call('POST', `v1/disks/${disk.id}/${verb}`);
-    const text = ['Disk ', code(disk.id), ` is in ${disk.datacenter}. ${WARNINGS[verb]}`];
+    const text = ['Disk ', code(disk.id), ` is in ${disk.datacenter}. ${WARNINGS[verb]}`, caveat && h('strong', {}, ` ${caveat}`)];
     if (await (WARNINGS[verb] ? confirm({ title: `${action}?`, text, action, submit }) : submit())) {
       toast(verb === 'scrub' ? 'The scrub has begun.' : 'Changed the disk.');
       await disks.refresh();
     }
   }
 
-  const buttonsOf = disk => [
+  const buttonsOf = (disk, all) => [
     disk.reachable && rowButton('Scrub', disk.id, () => change(disk, 'scrub')),
     disk.state === 'active'
-      ? rowButton('Drain', disk.id, () => change(disk, 'drain', 'Drain the disk'), 'danger')
+      ? rowButton('Drain', disk.id, () => change(disk, 'drain', 'Drain the disk', isLast(disk, all) && LAST_DISK), 'danger')
       : rowButton('Resume', disk.id, () => change(disk, 'resume')),
     disk.state !== 'lost' && (!disk.reachable || disk.state !== 'active')
       && rowButton('Lost', disk.id, () => change(disk, 'lost', 'Declare the disk lost'), 'danger'),
   ];
-  const columns = [
+  const columnsOf = all => [
     ['Disk', disk => code(disk.id), 'wide'],
     ['Datacenter', disk => [disk.datacenter, disk.silo && disk.silo !== disk.datacenter && muted(` ${disk.silo}`)]],
     ['State', stateOf],
     ['Space', disk => h('div.space', {}, spaceOf([disk], disk.id)), 'wide'],
     ['Blocks', disk => disk.blocks !== undefined && number(disk.blocks), 'wide.number'],
     ['Scrubbed', disk => (disk.scrubPercent === undefined ? disk.scrubbedAt && time(disk.scrubbedAt) : `${disk.scrubPercent} %`), 'wide.number'],
-    ['', buttonsOf, 'buttons'],
+    ['', disk => buttonsOf(disk, all), 'buttons'],
   ];
   const disks = region(async () => {
     const answer = await listDisks(signal);
-    return [table(columns, answer.disks, 'No disk has reported.'), h('footer', {}, describeBlocks(answer))];
+    return [table(columnsOf(answer.disks), answer.disks, 'No disk has reported.'), h('footer', {}, describeBlocks(answer))];
   }, signal);
   return card('Disks', button('Refresh', disks.refresh, { kind: 'small' }), disks.element);
 }

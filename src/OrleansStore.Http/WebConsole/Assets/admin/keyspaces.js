@@ -4,8 +4,8 @@ import { h } from '../ui/dom.js';
 import { bytes, number } from '../ui/format.js';
 import { field, input, select } from '../ui/forms.js';
 import { toast } from '../ui/notices.js';
-import { badge, button, facts, heading, hrefOf, muted, region, rowButton, table } from '../ui/widgets.js';
-import { describePolicy, policyForm } from './policy-form.js';
+import { badge, button, facts, heading, hrefOf, keepFresh, muted, region, rowButton, table } from '../ui/widgets.js';
+import { describePolicy, policyForm, primaryOf } from './policy-form.js';
 import { BUCKET_COUNTS, pathOf, split, splitProgress } from './splits.js';
 
 const POLL_MS = 2000;
@@ -46,6 +46,9 @@ const remove = name => confirm({
   submit: () => call('DELETE', pathOf(name)),
 });
 
+const drawName = ({ name, state, progress }) =>
+  [h('a', { href: hrefOf('keys', { keyspace: name }) }, name), state !== 'active' && badge('warning', state), progress];
+
 export function keyspacesPage({ signal }) {
   const changing = (action, message) => async () => {
     if (await action()) {
@@ -53,29 +56,26 @@ export function keyspacesPage({ signal }) {
       await keyspaces.refresh();
     }
   };
-  const buttonsOf = ({ name, buckets }) => [
+  const buttonsOf = ({ name, buckets, state }) => [
     rowButton('Usage', name, () => showUsage(name)),
-    buckets > 1 && rowButton('Split', name, changing(() => split(name), `Changed ${name}.`)),
+    buckets > 1 && state === 'active' && rowButton('Split', name, changing(() => split(name), `Changed ${name}.`)),
     rowButton('Edit', name, changing(() => edit(name), `Changed ${name}.`)),
     name !== 'default' && rowButton('Delete', name, changing(() => remove(name), `Deleted ${name}.`), 'danger'),
   ];
   const columns = [
-    ['Name', ({ name, state, progress }) => [h('a', { href: hrefOf('keys', { keyspace: name }) }, name), state !== 'active' && badge('warning', state), progress]],
+    ['Name', drawName],
     ['Buckets', ({ buckets, bucketsInUse }) => bucketsInUse < buckets ? `${bucketsInUse} of ${buckets}` : number(buckets), 'wide.number'],
-    ['Primary', each => `${each.primary}${each.followsCallers ? ', follows callers' : ''}`, 'wide'],
+    ['Primary', each => `${primaryOf(each)}${each.followsCallers ? ', follows callers' : ''}`, 'wide'],
     ['Policy', each => muted(describePolicy(each).join(' · ') || 'default'), 'wide.main'],
     ['', buttonsOf, 'buttons'],
   ];
-  let isSplitting = false;
   const keyspaces = region(async () => {
     const all = (await get('v1/keyspaces', {}, signal)).keyspaces;
     const splitting = all.filter(each => each.splittingTo && each.state === 'active');
-    isSplitting = splitting.length > 0;
     await Promise.all(splitting.map(async each => { each.progress = await splitProgress(each.name, signal); }));
     return table(columns, all);
   }, signal);
-  const timer = setInterval(() => !isSplitting || document.hidden || document.querySelector('dialog') || keyspaces.refresh(), POLL_MS);
-  signal.addEventListener('abort', () => clearInterval(timer));
+  keepFresh(keyspaces, signal, POLL_MS);
   return [
     heading('Keyspaces', null, button('New keyspace…', changing(create, 'Created the keyspace.'), { kind: 'primary' })),
     h('section.card', {}, keyspaces.element),

@@ -26,19 +26,21 @@ export const SIZE = {
     return `${value / 1024 ** power} ${SIZE_UNITS[power]}`;
   },
   parse(text, label) {
-    const [, digits, unit = 'B'] = /^(\d{1,15}) *(B|[KMGT]iB)?$/.exec(text) ?? [];
-    if (!digits) {
-      throw new Error(`${label} must be a whole number with B, KiB, MiB, GiB or TiB, but is '${text}'.`);
+    // The units are those of the command line: MB is a million bytes, and M and MiB are 1,048,576.
+    const [, digits, prefix = '', suffix = ''] = /^(\d{1,15}(?:\.\d+)?) *(?:([KMGT])(IB|B)?|B)?$/.exec(text.toUpperCase()) ?? [];
+    const size = Math.round(digits * (suffix === 'B' ? 1000 : 1024) ** (prefix ? 'KMGT'.indexOf(prefix) + 1 : 0));
+    if (!Number.isSafeInteger(size) || (size === 0 && Number(digits) > 0)) {
+      throw new Error(`${label} must be a size such as 500 MB or 1.5 GiB, but is '${text}'.`);
     }
 
-    return Number(digits) * 1024 ** SIZE_UNITS.indexOf(unit);
+    return size;
   },
 };
 
 // The member, the label, the kind, and either the default as a placeholder or the options of a choice.
 const GROUPS = {
   Placement: [
-    ['primary', 'Primary', TEXT, 'ring, follow-callers or a name'],
+    ['primary', 'Primary', TEXT, 'auto, ring, follow-callers or a name'],
     ['acknowledge', 'Writes wait for', TEXT, [['', 'a majority'], ['all-sync', 'all voters']]],
     ['synchronous', 'Synchronous datacenters', NAMES, 'chosen by the ring'],
     ['asynchronous', 'Asynchronous datacenters', NAMES, 'none'],
@@ -60,7 +62,9 @@ const GROUPS = {
   ],
 };
 
-const settingsOf = keyspace => ({ ...keyspace, primary: keyspace.followsCallers ? 'follow-callers' : keyspace.primary });
+export const primaryOf = ({ primary, fixedRing }) => (primary === 'ring' && !fixedRing ? 'auto' : primary);
+
+const settingsOf = keyspace => ({ ...keyspace, primary: keyspace.followsCallers ? 'follow-callers' : primaryOf(keyspace) });
 
 /** Describes the settings that differ from the default, apart from the primary. */
 export const describePolicy = keyspace => Object.values(GROUPS).flat().filter(([member]) => member !== 'primary' && keyspace[member] !== undefined)
@@ -72,7 +76,7 @@ export function policyForm(keyspace) {
   const fieldOf = ([member, label, kind, hint]) => {
     const initial = settings[member] === undefined ? '' : kind.show(settings[member]);
     const control = Array.isArray(hint) ? select(hint, initial) : input({ value: initial, placeholder: hint });
-    const reset = member === 'primary' ? 'ring' : null;
+    const reset = member === 'primary' ? 'auto' : null;
     readers.push((text = control.value.trim()) => (text === initial ? [] : [[member, text === '' ? reset : kind.parse(text, label)]]));
     return field(label, control);
   };

@@ -41,6 +41,9 @@ function buttonsOf(silo) {
 
 function drawSilos({ silos }) {
   const byDatacenter = Map.groupBy(silos, silo => silo.datacenter);
+
+  // The store refuses to take away the last active silo of a datacenter.
+  const isLast = silo => byDatacenter.get(silo.datacenter).every(each => each === silo || ['draining', 'lost'].includes(each.state));
   return table([
     ['Silo', silo => h('strong', {}, silo.name)],
     ['Datacenter', silo => silo.datacenter, 'wide'],
@@ -50,7 +53,7 @@ function drawSilos({ silos }) {
     ['Records', silo => silo.reachable && bytes(silo.bytes), 'wide.number'],
     ['Requests/s', silo => silo.reachable && number(silo.requestsPerSecond), 'wide.number'],
     ['Moves left', silo => number(silo.movesLeft), 'wide.number'],
-    ['', silo => byDatacenter.get(silo.datacenter).length > 1 && buttonsOf(silo), 'buttons'],
+    ['', silo => (silo.state === 'draining' || !isLast(silo)) && buttonsOf(silo), 'buttons'],
   ], [...byDatacenter.values()].flat(), 'This datacenter does not report its silos.');
 }
 

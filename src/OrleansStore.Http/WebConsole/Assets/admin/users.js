@@ -13,14 +13,12 @@ function create(roles) {
   return ask({ title: 'New user', content: [field('Name', name), chosen.element], action: 'Create', submit });
 }
 
-/** Sends only the differences, so that a change by another administrator in the meantime is kept. */
+/** Sends only the differences, in one request, so that a change by another administrator in the meantime is kept. */
 function edit(user, roles) {
   const chosen = checkboxes('Roles', roles, user.roles);
-  const submit = async () => {
-    const changes = { grant: chosen.values().filter(role => !user.roles.includes(role)), revoke: user.roles.filter(role => !chosen.values().includes(role)) };
-    for (const [verb, changed] of Object.entries(changes).filter(([, each]) => each.length > 0)) {
-      await call('POST', `${pathOf(user.name)}/${verb}`, { json: { roles: changed } });
-    }
+  const submit = () => {
+    const json = { roles: chosen.values().filter(role => !user.roles.includes(role)), revoke: user.roles.filter(role => !chosen.values().includes(role)) };
+    return json.roles.length + json.revoke.length > 0 && call('POST', `${pathOf(user.name)}/grant`, { json });
   };
   return ask({ title: `Edit ${user.name}`, content: chosen.element, action: 'Save', submit });
 }

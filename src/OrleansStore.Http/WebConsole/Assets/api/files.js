@@ -1,4 +1,4 @@
-import { call, commonHeaders, errorOf, get, inKeyspace, noResponse, orNull, refuseDots, send, urlOf } from './http.js';
+import { call, commonHeaders, errorOf, get, inKeyspace, noResponse, orNull, refuseDots, send, serverNow, urlOf } from './http.js';
 import { fromWire, toWire } from './names.js';
 
 const PAGE = 100;
@@ -9,7 +9,7 @@ function pathOf(keyspace, name, route = 'files') {
   return inKeyspace(keyspace, `${route}/${/(^|\/)\.{0,2}\/|\/\.{1,2}$/.test(encoded) ? encoded.replaceAll('/', '%2F') : encoded}`);
 }
 
-const conditionOf = former => (former ? { 'If-Match': `"${former.revision}"` } : { 'If-None-Match': '*' });
+const conditionOf = former => (former?.revision ? { 'If-Match': `"${former.revision}"` } : { 'If-None-Match': '*' });
 
 /** Returns the top-level folder in which a path lies, or undefined. */
 export const topFolderOf = name => /^[^/]+\//.exec(name)?.[0];
@@ -32,6 +32,13 @@ export async function listVersions(keyspace, { name, prefix = name }, cursor, si
   return { entries, next: entries.length === page.items.length ? page.next : null };
 }
 
+/** Lists the files that were deleted recently. */
+export async function listDeletedFiles(keyspace, prefix, cursor, signal) {
+  const { items, next } = await get(inKeyspace(keyspace, 'files'), { prefix: toWire(prefix), deleted: true, limit: PAGE, cursor }, signal);
+  return { entries: items.map(item => ({ ...item, name: fromWire(item.path) })), next };
+}
+
+/** Makes a version the current file. Without one, it brings back the last version of a path that has no file. */
 export const bringBack = (keyspace, name, version) => call('POST', pathOf(keyspace, name), { query: { undelete: true, version }, timeout: null });
 
 export const getVersioning = (keyspace, folder, signal) => get(pathOf(keyspace, folder, 'file-versioning'), {}, signal);
@@ -53,13 +60,21 @@ export const openFile = (keyspace, name, version, { length, signal } = {}) =>
 
 export const deleteFile = (keyspace, name, revision) => call('DELETE', pathOf(keyspace, name), { headers: conditionOf({ revision }) });
 
-/** Replaces the bytes of a file if it still has the revision of `former`, or creates it if that is null. Its metadata, lease and expiry are kept. */
+/** Returns the query that keeps everything of a file but its bytes. If it was deleted, only what the console has read of it can be written again. */
+function keeping(former) {
+  if (former?.revision !== 0) {
+    return former ? { keep: true } : {};
+  }
+
+  const { metadata = {}, lease, expires } = former;
+  const ttl = expires ? `${Math.max(1, Date.parse(expires) - serverNow())}ms` : lease ? undefined : 'never';
+  return { ...Object.fromEntries(Object.entries(metadata).map(([key, value]) => [`meta.${key}`, encodeURIComponent(value)])), lease, ttl };
+}
+
+/** Replaces the bytes of a file if it is still `former`, which is null for a new one, and has revision 0 if it was deleted. */
 export function writeFile(keyspace, name, former, { bytes, contentType }) {
-  const metadata = Object.entries(former?.metadata ?? {}).map(([key, value]) => [`meta.${key}`, encodeURIComponent(value)]);
-  const isPermanent = former && !former.lease;
-  const ttl = former?.expires ? `${Math.max(1, Date.parse(former.expires) - Date.now())}ms` : isPermanent ? 'never' : undefined;
   const headers = { ...conditionOf(former), ...(contentType && { 'Content-Type': contentType }) };
-  return call('PUT', pathOf(keyspace, name), { query: { ...Object.fromEntries(metadata), lease: former?.lease, ttl }, headers, body: bytes });
+  return call('PUT', pathOf(keyspace, name), { query: keeping(former), headers, body: bytes });
 }
 
 /** Streams a local file to the store. It uses XMLHttpRequest, because fetch does not report progress. */
@@ -67,12 +82,12 @@ export function uploadFile(keyspace, name, former, file, onProgress, signal) {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const request = new XMLHttpRequest();
-    request.open('PUT', urlOf(pathOf(keyspace, name)));
-    const headers = { ...commonHeaders(), ...conditionOf(former), 'Content-Type': file.type || 'application/octet-stream' };
+    request.open('PUT', urlOf(pathOf(keyspace, name), keeping(former)));
+    const headers = { ...commonHeaders(), ...conditionOf(former), 'Content-Type': file.type || former?.contentType || 'application/octet-stream' };
     Object.entries(headers).forEach(([header, value]) => request.setRequestHeader(header, value));
     request.upload.onprogress = event => onProgress(event.loaded);
     request.onload = () => (request.status < 300 ? resolve() : reject(errorOf(request.status, request.responseText)));
-    request.onerror = () => reject(noResponse('PUT'));
+    request.onerror = () => reject(noResponse(false));
     request.onabort = () => reject(signal.reason);
     signal.addEventListener('abort', () => request.abort());
     request.send(file);

@@ -8,6 +8,14 @@ const SILENCE_MS = 5000;
 export const credential = { usesCookie: true, token: null };
 
 let reportUnauthenticated = () => {};
+let clockOffset = 0;
+
+/** Returns the time by the clock of the server, to about a second. The clock of a browser may be wrong. */
+export const serverNow = () => Date.now() + clockOffset;
+
+/** Parses JSON without rounding large numbers. They become raw values, which JSON.stringify writes back unchanged. */
+export const parseExactly = text =>
+  JSON.parse(text, (_, value, { source }) => (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER ? JSON.rawJSON(source) : value));
 
 /** A failed request. The status is 0 if no response arrived. */
 export class ApiError extends Error {
@@ -58,15 +66,16 @@ export function errorOf(status, text, isLogin = false) {
     reportUnauthenticated();
   }
 
-  return new ApiError(status, body?.code ?? 'unknown', body?.detail ?? `The server responded with status ${status}.`);
+  const error = new ApiError(status, body?.code ?? 'unknown', body?.detail ?? `The server responded with status ${status}.`);
+  return Object.assign(error, { refusal: body?.refusal });
 }
 
-export const noResponse = method => new ApiError(0, 'no-response', method === 'GET'
+export const noResponse = isRead => new ApiError(0, 'no-response', isRead
   ? 'The datacenter did not respond.'
   : 'The datacenter did not respond, so the change may or may not have been made. Check before you repeat it.');
 
 /** Sends a request and returns its response. Throws ApiError unless the status is 2xx. A `timeout` of null is for responses of any duration. */
-export async function send(method, path, { query, headers, json, body, signal, timeout = STORE_TIMEOUT_MS, isLogin } = {}) {
+export async function send(method, path, { query, headers, json, body, signal, timeout = STORE_TIMEOUT_MS, isLogin, isRead = method === 'GET' } = {}) {
   const request = new Request(urlOf(path, query), {
     method,
     headers: { ...commonHeaders(), ...(timeout && { 'OrleansStore-Timeout': timeout }), ...(json && { 'Content-Type': 'application/json' }), ...headers },
@@ -77,8 +86,9 @@ export async function send(method, path, { query, headers, json, body, signal, t
   });
   const response = await fetch(request).catch(() => {
     signal?.throwIfAborted();
-    throw noResponse(method);
+    throw noResponse(isRead);
   });
+  clockOffset = Date.parse(response.headers.get('Date')) - Date.now() || clockOffset;
   if (!response.ok) {
     throw errorOf(response.status, await response.text(), isLogin);
   }
@@ -93,6 +103,9 @@ export async function call(method, path, options) {
 }
 
 export const get = (path, query, signal) => call('GET', path, { query, signal });
+
+/** As call, for a request that changes nothing and returns stored data, whose numbers must stay exact. */
+export const readExactly = async (method, path, options) => parseExactly(await (await send(method, path, { ...options, isRead: true })).text());
 
 /** Returns null instead of failing if the record or file does not exist. */
 export const orNull = request => request.catch(error => (error.code === 'not-found' ? null : Promise.reject(error)));

@@ -1,5 +1,5 @@
-import { call, get, inKeyspace, orNull, send } from './http.js';
-import { bytesOf, folderOf, fromWire, toBase64, toWire } from './names.js';
+import { call, get, inKeyspace, readExactly } from './http.js';
+import { bytesOf, folderOf, fromBase64, fromWire, toBase64, toWire } from './names.js';
 
 const PAGE = 100;
 const MAX_SCANS = 12;
@@ -40,33 +40,28 @@ export async function listRecords(keyspace, prefix, start, signal) {
   return { entries, next };
 }
 
-/** Returns a record with its value in `bytes`, or null. */
-export async function readRecord(keyspace, name, signal) {
-  const response = await orNull(send('GET', inKeyspace(keyspace, 'kv'), { query: addressOf(name), signal }));
-  const header = field => response.headers.get(field) ?? undefined;
-  return response && {
-    bytes: new Uint8Array(await response.arrayBuffer()),
+/** Converts a record of the API to one with its value in `bytes`. */
+export const versionOf = ({ value, ...record }) => ({ ...record, bytes: fromBase64(value ?? '') });
 
-    // A proxy that compresses may have made the tag weak.
-    revision: Number(/\d+/.exec(header('ETag'))[0]),
-    contentType: header('Content-Type'),
-    expires: header('OrleansStore-Expires'),
-    lease: header('OrleansStore-Lease'),
-    flags: Number(header('OrleansStore-Flags') ?? 0),
-    bucket: header('OrleansStore-Bucket'),
-  };
+/** Returns the flags of a record as text, or undefined if it has none. */
+export const flagsOf = ({ flags, wideFlags }) => JSON.stringify(wideFlags ?? flags);
+
+/** Returns a record, or null. Unlike the headers of a GET, a transaction returns all 64 bits of the flags. */
+export async function readRecord(keyspace, name, signal) {
+  const { bucket, results: [{ items }] } = await readExactly('POST', inKeyspace(keyspace, 'txn'), { json: { then: [{ get: { key: toWire(name) } }] }, signal });
+  return items.length > 0 ? { ...versionOf(items[0]), bucket } : null;
 }
 
 /** Writes a record if it still has this revision, or does not exist if that is 0. */
-export function putRecord(keyspace, name, revision, { bytes, contentType, lease, flags, ttl, expires, isPermanent }) {
+export function putRecord(keyspace, name, revision, { bytes, contentType, lease, flags, wideFlags, ttl, expires, isPermanent }) {
   // Without an expiry, a put would get the default time to live of the keyspace.
   const expiry = ttl ? { ttl } : expires ? { expires } : isPermanent ? { ttl: 'never' } : {};
   const key = toWire(name);
-  const put = { key, value: toBase64(bytes), contentType: contentType || undefined, lease, flags: flags || undefined, ...expiry };
+  const put = { key, value: toBase64(bytes), contentType: contentType || undefined, lease, ...(wideFlags ? { wideFlags } : { flags }), ...expiry };
   return call('POST', inKeyspace(keyspace, 'txn'), { json: { if: [{ key, revision }], then: [{ put }] } });
 }
 
-/** Saves edits if the record is still `former`, which is null for a new one. Its lease, flags and expiry are kept. */
+/** Saves edits if the record is still `former`, which is null for a new one, and has revision 0 if it was deleted. Its lease, flags and expiry are kept. */
 export const writeRecord = (keyspace, name, former, edits) =>
   putRecord(keyspace, name, former?.revision ?? 0, { ...former, ...edits, isPermanent: former && !former.lease });
 

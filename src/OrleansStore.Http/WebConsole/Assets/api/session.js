@@ -33,6 +33,11 @@ export const session = {
     return this.caller.rights.includes(right) || (this.caller.mode !== 'on' && right !== 'admin');
   },
 
+  /** Whether the store lets the caller manage backups. Unlike users and roles, they need the right admin only in mode on. */
+  get mayManageBackups() {
+    return this.caller.mode !== 'on' || this.may('admin');
+  },
+
   subscribe(listener) {
     listeners.add(listener);
   },
@@ -79,12 +84,17 @@ export const session = {
     }
   },
 
-  /** Ends the login, and reloads the page so that nothing of the user's data remains in it. */
+  /** Ends the login. Returns false if the store could only delete the cookie, because revoking the login needs a majority. */
   async logOut() {
-    if (credential.usesCookie) {
-      await call('DELETE', 'v1/login');
-    }
+    try {
+      await (credential.usesCookie && call('DELETE', 'v1/login', { timeout: 5000 }));
+      return true;
+    } catch (error) {
+      if (error.status >= 500 && error.code !== 'unknown' && (await whoami().catch(() => null))?.user !== this.caller.user) {
+        return false;
+      }
 
-    location.reload();
+      throw error;
+    }
   },
 };

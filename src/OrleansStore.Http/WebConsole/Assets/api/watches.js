@@ -1,4 +1,4 @@
-import { ApiError, inKeyspace, send } from './http.js';
+import { ApiError, inKeyspace, parseExactly, send } from './http.js';
 import { toWire } from './names.js';
 
 const HEARTBEAT_MS = 3000;
@@ -21,7 +21,7 @@ async function* connect(path, query, signal) {
       timer = expire();
       const lines = (rest + piece.value).split('\n');
       rest = lines.pop();
-      yield* lines.filter(Boolean).map(line => JSON.parse(line));
+      yield* lines.filter(Boolean).map(parseExactly);
     }
   } finally {
     clearTimeout(timer);

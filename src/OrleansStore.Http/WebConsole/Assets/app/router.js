@@ -1,13 +1,16 @@
 import { session } from '../api/session.js';
-import { confirm } from '../ui/dialogs.js';
+import { confirmDiscard } from '../ui/dialogs.js';
 import { problem } from '../ui/notices.js';
 
 /**
- * Shows the page that the address names. A page is a function of { parameters, signal, guard, reload } that returns its elements.
+ * Shows the page that the address names. A page is a function of { parameters, signal, guard, mayDiscard, reload } that returns its elements.
  * The signal is set when the user leaves. `guard(hasEdits)` makes the router ask before the user leaves unsaved edits.
+ * An action that ends with `reload` first awaits `mayDiscard`, which asks likewise.
  */
 export function createRouter(pages, main, onSelected) {
   let [lifetime, hasEdits, address] = [new AbortController(), () => false, location.hash];
+
+  const mayDiscard = async () => !hasEdits() || confirmDiscard();
 
   function show(movesFocus = false) {
     lifetime.abort();
@@ -16,9 +19,9 @@ export function createRouter(pages, main, onSelected) {
     const [, id, query] = /^#?\/?([^?]*)\??(.*)$/s.exec(address);
     const page = pages.find(each => each.id === id) ?? pages.find(each => each.id === (session.may('monitor') ? 'overview' : 'keys'));
     const context = { parameters: Object.fromEntries(new URLSearchParams(query)), signal: lifetime.signal, guard: check => { hasEdits = check; } };
-    onSelected(page);
+    onSelected(page, context.parameters);
     try {
-      main.replaceChildren(...page.show({ ...context, reload: () => show(true) }).filter(Boolean));
+      main.replaceChildren(...page.show({ ...context, mayDiscard, reload: () => show(true) }).filter(Boolean));
     } catch (error) {
       main.replaceChildren(problem(error));
     }
@@ -33,7 +36,7 @@ export function createRouter(pages, main, onSelected) {
     const target = location.hash;
     if (hasEdits()) {
       history.replaceState(null, '', address);
-      if (!await confirm({ title: 'Discard your edits?', text: 'They have not been saved.', action: 'Discard' })) {
+      if (!await confirmDiscard()) {
         return;
       }
 
@@ -47,5 +50,5 @@ export function createRouter(pages, main, onSelected) {
       event.preventDefault();
     }
   });
-  return { show };
+  return { show, mayDiscard };
 }

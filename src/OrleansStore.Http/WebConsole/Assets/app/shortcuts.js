@@ -1,6 +1,5 @@
 import { inform } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
-import { hrefOf } from '../ui/widgets.js';
 
 export function showShortcuts(pages) {
   const entries = [
@@ -14,7 +13,7 @@ export function showShortcuts(pages) {
   return inform('Keyboard shortcuts', h('dl.shortcuts', {}, lines));
 }
 
-export function listenForShortcuts(pages) {
+export function listenForShortcuts(pages, open) {
   let previous = null;
   addEventListener('keydown', event => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest('input, textarea, select') || document.querySelector('dialog')) {
@@ -25,7 +24,7 @@ export function listenForShortcuts(pages) {
     const search = event.key === '/' && document.querySelector('[role=search] input:is([name=prefix], [type=search])');
     previous = event.key;
     if (page) {
-      location.hash = hrefOf(page.id);
+      open(page);
     } else if (search) {
       event.preventDefault();
       search.focus();

@@ -1,4 +1,5 @@
-// Undoes deletions of records.
+// Undoes deletions of records and files.
+import { bringBack, listDeletedFiles } from '../api/files.js';
 import { listDeleted, restoreVersion } from '../api/history.js';
 import { h } from '../ui/dom.js';
 import { bytes } from '../ui/format.js';
@@ -18,19 +19,43 @@ async function undelete(keyspace, record, done) {
 export const undoNotice = (keyspace, record, done) =>
   notice('good', 'Deleted ', code(record.name), '. ', button('Undo', () => undelete(keyspace, record, done), { kind: 'small' }));
 
-export function deletedPage(context) {
-  const { keyspace, prefix } = scopeOf(context.parameters);
+const KINDS = {
+  keys: {
+    noun: 'key',
+    command: 'ostore undelete',
+    list: listDeleted,
+    columns: keyspace => [
+      ['Key', ({ name }) => h('a', { href: hrefOf('keys', { keyspace, name, view: 'history' }) }, code(name)), 'half'],
+      ['Last value', record => code(excerpt(record.bytes, EXCERPT_BYTES)), 'wide.half.clipped'],
+    ],
+    undelete,
+  },
+  files: {
+    noun: 'file',
+    command: 'ostore file undelete',
+    list: listDeletedFiles,
+    columns: () => [['File', ({ name }) => code(name), 'main']],
+    async undelete(keyspace, { name }, done) {
+      await bringBack(keyspace, name);
+      toast('Brought back the file. It has no expiry and no lease.');
+      done();
+    },
+  },
+};
+
+/** Shows the recent deletions of the page `keys` or `files`. */
+export function deletedPage(page, context) {
+  const [kind, { keyspace, prefix }] = [KINDS[page], scopeOf(context.parameters)];
   const columns = [
-    ['Key', ({ name }) => h('a', { href: hrefOf('keys', { keyspace, name, view: 'history' }) }, code(name)), 'half'],
-    ['Last value', record => code(excerpt(record.bytes, EXCERPT_BYTES)), 'wide.half.clipped'],
-    ['Size', record => bytes(record.size), 'number'],
-    ['', record => rowButton('Undelete', record.name, () => undelete(keyspace, record, entries.refresh)), 'buttons'],
+    ...kind.columns(keyspace),
+    ['Size', entry => bytes(entry.size), 'number'],
+    ['', entry => rowButton('Undelete', entry.name, () => kind.undelete(keyspace, entry, entries.refresh)), 'buttons'],
   ];
-  const entries = pagedTable(columns, next => listDeleted(keyspace, prefix, next, context.signal), 'The history has no deleted key with this prefix.');
+  const entries = pagedTable(columns, next => kind.list(keyspace, prefix, next, context.signal), `The history has no deleted ${kind.noun} with this prefix.`);
   return [
-    heading('Deleted keys', ['The history keeps them for 10 minutes by default. To restore many at once, use ', code('ostore undelete'), '.']),
-    scopeForm('keys', context, 'List', h('input', { type: 'hidden', name: 'view', value: 'deleted' })),
-    permittedPrefixes('keys', keyspace),
-    h('section.card', {}, h('header', {}, breadcrumbs('keys', keyspace, prefix)), entries.element),
+    heading(`Deleted ${page}`, ['The history keeps them for 10 minutes by default. To restore many at once, use ', code(kind.command), '.']),
+    scopeForm(page, context, 'List', h('input', { type: 'hidden', name: 'view', value: 'deleted' })),
+    permittedPrefixes(page, keyspace),
+    h('section.card', {}, h('header', {}, breadcrumbs(page, keyspace, prefix)), entries.element),
   ];
 }

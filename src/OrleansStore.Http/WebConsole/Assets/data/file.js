@@ -33,9 +33,15 @@ async function read(keyspace, name, signal) {
   }
 }
 
-export function filePage({ parameters, signal, guard, reload }) {
+export function filePage({ parameters, signal, guard, mayDiscard, reload }) {
   const [{ keyspace }, name] = [scopeOf(parameters), normalize(parameters.name)];
-  const target = { read: () => read(keyspace, name, signal), write: (former, edits) => writeFile(keyspace, name, former, edits), done: reload };
+  const target = {
+    keyspace,
+    lostOnDeletion: 'If it had S3 headers or tags, it would be created without them. To keep them, first bring it back under Deleted files, in another tab.',
+    read: () => read(keyspace, name, signal),
+    write: (former, edits) => writeFile(keyspace, name, former, edits),
+    done: reload,
+  };
 
   async function remove({ revision, versioning }) {
     const kept = versioning && ' Its versions stay, below a delete marker. If versioning is suspended, the marker replaces the null version.';
@@ -74,6 +80,6 @@ export function filePage({ parameters, signal, guard, reload }) {
     drawContent(file),
   ];
   const body = region(() => target.read().then(file => (file ? draw(file) : empty('This file does not exist.'))), signal);
-  const versions = versionsCard(keyspace, { name }, signal, reload);
+  const versions = versionsCard(keyspace, { name }, { signal, mayDiscard, reload });
   return [heading(code(name), breadcrumbs('files', keyspace, name)), h('section.card.details', {}, body.element), versions];
 }

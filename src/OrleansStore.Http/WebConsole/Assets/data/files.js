@@ -2,7 +2,8 @@ import { listFiles, topFolderOf } from '../api/files.js';
 import { folderOf } from '../api/names.js';
 import { h } from '../ui/dom.js';
 import { bytes, time } from '../ui/format.js';
-import { button, heading } from '../ui/widgets.js';
+import { button, heading, hrefOf } from '../ui/widgets.js';
+import { deletedPage } from './deleted.js';
 import { filePage } from './file.js';
 import { listing } from './listing.js';
 import { scopeOf } from './scope.js';
@@ -28,6 +29,10 @@ export function filesPage(context) {
     return filePage(context);
   }
 
+  if (context.parameters.view === 'deleted') {
+    return deletedPage('files', context);
+  }
+
   const [{ keyspace, prefix }, { signal }] = [scopeOf(context.parameters), context];
   const files = listing(FILES, context);
   const chooser = h('input', { type: 'file', multiple: true, hidden: true, onchange: () => upload([...chooser.files]) });
@@ -36,7 +41,13 @@ export function filesPage(context) {
     chooser.value = '';
     if (chosen.length > 0) {
       await uploadFiles(keyspace, folderOf(prefix), chosen);
-      await files.refresh();
+
+      // A prefix that goes beyond the folder may hide the new files.
+      if (prefix === folderOf(prefix) || signal.aborted) {
+        await files.refresh();
+      } else {
+        location.hash = hrefOf('files', { keyspace, prefix: folderOf(prefix) });
+      }
     }
   }
 
@@ -48,7 +59,11 @@ export function filesPage(context) {
   }, { signal });
   onFiles('dragover');
   onFiles('drop', upload);
-  const versions = versionsCard(keyspace, { prefix }, signal, context.reload);
+  const versions = versionsCard(keyspace, { prefix }, context);
   const versioning = topFolderOf(prefix) ? [versioningCard(keyspace, folderOf(prefix), signal)] : [];
-  return [heading('Files', null, chooser, button('Upload…', () => chooser.click(), { kind: 'primary' })), ...files.elements, ...versioning, versions];
+  const actions = [
+    h('a.button', { href: hrefOf('files', { keyspace, prefix, view: 'deleted' }) }, 'Deleted files'),
+    button('Upload…', () => chooser.click(), { kind: 'primary' }),
+  ];
+  return [heading('Files', null, chooser, actions), ...files.elements, ...versioning, versions];
 }

@@ -1,6 +1,7 @@
 // Shows the versions of one record. A watch replays them from the start of the history, and then adds new ones.
-import { restoreVersion, versionOf } from '../api/history.js';
+import { restoreVersion } from '../api/history.js';
 import { normalize } from '../api/names.js';
+import { flagsOf, versionOf } from '../api/records.js';
 import { followWatch } from '../api/watches.js';
 import { confirm, inform } from '../ui/dialogs.js';
 import { h, update } from '../ui/dom.js';
@@ -9,7 +10,7 @@ import { notice, problem, toast } from '../ui/notices.js';
 import { badge, button, card, code, empty, facts, heading, hrefOf, muted, rowButton, table } from '../ui/widgets.js';
 import { saveBytes } from './downloads.js';
 import { breadcrumbs, scopeOf } from './scope.js';
-import { excerpt } from './values.js';
+import { excerpt, readable } from './values.js';
 
 const MAX_VERSIONS = 100;
 const ROW_BYTES = 200;
@@ -35,9 +36,9 @@ function add(versions, { revision, time: written, changes }) {
 const show = (name, version) => inform(`Revision ${version.revision}`,
   facts([
     ['Type', version.contentType], ['Size', bytes(version.bytes.length)], ['Expires', version.expires && time(version.expires)],
-    ['Lease', version.lease && code(version.lease)], ['Flags', version.flags],
+    ['Lease', version.lease && code(version.lease)], ['Flags', flagsOf(version)],
   ]),
-  h('pre.code', { tabindex: 0 }, excerpt(version.bytes, DIALOG_BYTES)),
+  h('pre.code', { tabindex: 0 }, readable(version.bytes, DIALOG_BYTES)),
   h('div', {}, button('Download', () => saveBytes(version.bytes, name))));
 
 function restore(keyspace, name, version, latest) {

@@ -1,8 +1,9 @@
+import { collectionOf } from '../api/collections.js';
 import { folderOf, normalize } from '../api/names.js';
-import { deleteRecord, listRecords, readRecord, writeRecord } from '../api/records.js';
+import { deleteRecord, flagsOf, listRecords, readRecord, writeRecord } from '../api/records.js';
 import { confirm } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
-import { bytes, time } from '../ui/format.js';
+import { bucketNumber, bytes, time } from '../ui/format.js';
 import { field, input } from '../ui/forms.js';
 import { button, code, empty, facts, heading, hrefOf, region } from '../ui/widgets.js';
 import { deletedPage, undoNotice } from './deleted.js';
@@ -36,6 +37,7 @@ function newRecordPage({ parameters, guard }) {
   const key = input({ value: folderOf(prefix), required: true, class: 'code' });
   const target = {
     before: field('Key', key, 'Write a byte that has no character as \\x00, and a backslash as \\\\.'),
+    keyspace,
     ttlHint: TTL_HINT,
     read: () => readRecord(keyspace, key.value),
     write: (former, edits) => writeRecord(keyspace, key.value, former, edits),
@@ -47,6 +49,7 @@ function newRecordPage({ parameters, guard }) {
 function recordPage({ parameters, signal, guard, reload }) {
   const [{ keyspace }, name] = [scopeOf(parameters), normalize(parameters.name)];
   const target = {
+    keyspace,
     ttlHint: TTL_HINT,
     read: () => readRecord(keyspace, name, signal),
     write: (former, edits) => writeRecord(keyspace, name, former, edits),
@@ -67,15 +70,16 @@ function recordPage({ parameters, signal, guard, reload }) {
     h('header', {},
       facts([
         ['Revision', record.revision], ['Size', bytes(record.bytes.length)],
-        ['Bucket', record.bucket && `${BigInt.asUintN(32, BigInt(record.bucket))} of ${keyspace}`],
-        ['Expires', record.expires ? time(record.expires) : 'never'], ['Lease', record.lease && code(record.lease)], ['Flags', record.flags || null],
+        ['Bucket', record.bucket !== undefined && `${bucketNumber(record.bucket)} of ${keyspace}`],
+        ['Expires', record.expires ? time(record.expires) : 'never'], ['Lease', record.lease && code(record.lease)], ['Flags', flagsOf(record)],
       ]),
       h('div.actions', {}, button('Download', () => saveBytes(record.bytes, name)), button('Delete…', () => remove(record), { kind: 'danger' }))),
     editor(record, target, guard),
   ];
   const body = region(() => target.read().then(record => (record ? draw(record) : empty('This key does not exist.'))), signal);
   const history = h('a.button', { href: hrefOf('keys', { keyspace, name, view: 'history' }) }, 'History');
-  return [heading(code(name), breadcrumbs('keys', keyspace, name), history), h('section.card.details', {}, body.element)];
+  const collection = collectionOf(name) && h('a.button', { href: hrefOf('collections', { keyspace, name: collectionOf(name) }) }, 'Collection');
+  return [heading(code(name), breadcrumbs('keys', keyspace, name), collection, history), h('section.card.details', {}, body.element)];
 }
 
 export function keysPage(context) {
@@ -84,7 +88,7 @@ export function keysPage(context) {
   }
 
   if (context.parameters.view === 'deleted') {
-    return deletedPage(context);
+    return deletedPage('keys', context);
   }
 
   if (context.parameters.new) {

@@ -6,7 +6,7 @@ import { h } from '../ui/dom.js';
 import { count } from '../ui/format.js';
 import { icon } from '../ui/icons.js';
 import { toast } from '../ui/notices.js';
-import { button, code, hrefOf, pagedTable } from '../ui/widgets.js';
+import { button, code, hrefOf, keepFresh, pagedTable } from '../ui/widgets.js';
 import { breadcrumbs, permittedPrefixes, scopeForm, scopeOf } from './scope.js';
 
 async function confirmDeletion({ collection, noun }, keyspace, prefix) {
@@ -31,7 +31,7 @@ export function listing(kind, context) {
     icon(isFolder ? 'folder' : kind.icon), code(name.slice(folderOf(prefix).length) || name));
   const columns = [['Name', linkOf, 'main'], ...kind.columns.map(([title, cell, classes]) => [title, entry => !entry.isFolder && cell(entry), classes])];
   const whenEmpty = prefix ? `No ${kind.noun} has this prefix.` : `This keyspace has no ${kind.noun}s.`;
-  const entries = pagedTable(columns, next => kind.list(keyspace, prefix, next, context.signal), whenEmpty);
+  const entries = keepFresh(pagedTable(columns, next => kind.list(keyspace, prefix, next, context.signal), whenEmpty), context.signal);
   const deleteAll = async () => await confirmDeletion(kind, keyspace, prefix) && entries.refresh();
   return {
     refresh: entries.refresh,

@@ -1,10 +1,11 @@
-import { call, get, inKeyspace, refuseDots, segment } from '../api/http.js';
+import { call, get, inKeyspace, refuseDots } from '../api/http.js';
+import { pathOfLease } from '../api/leases.js';
 import { fromBase64, fromWire, toWire } from '../api/names.js';
 import { confirm, inform } from '../ui/dialogs.js';
 import { h } from '../ui/dom.js';
 import { count, duration, time } from '../ui/format.js';
 import { toast } from '../ui/notices.js';
-import { card, code, facts, heading, hrefOf, muted, pagedTable, rowButton } from '../ui/widgets.js';
+import { badge, card, code, facts, heading, hrefOf, keepFresh, muted, pagedTable, rowButton, table } from '../ui/widgets.js';
 import { permittedPrefixes, scopeForm, scopeOf } from './scope.js';
 import { excerpt } from './values.js';
 
@@ -15,11 +16,28 @@ const pagesOf = (path, query, signal) => async cursor => {
   return { entries: page.items, next: page.next };
 };
 
+const describe = ({ value }) => (value ? code(excerpt(fromBase64(value), 120)) : muted('no description'));
+
+const QUEUE = [
+  ['State', entry => (entry.holds ? badge('good', 'holds') : badge('unknown', 'waits'))],
+  ['Caller', describe, 'main'],
+  ['Fencing token', entry => entry.fence, 'wide.number'],
+  ['Since', entry => time(entry.since), 'number'],
+];
+
 function locksCard(keyspace, prefix, signal) {
+  // Escaped slashes keep a name from looking like another route.
+  const pathOf = lock => inKeyspace(keyspace, `locks/${refuseDots(lock.name).replaceAll('/', '%2F')}`);
+
+  async function show(lock) {
+    const { queue, holders, waiters } = await get(pathOf(lock), { queue: true });
+    const omitted = holders + waiters - queue.length;
+    await inform('Holders and waiters', code(fromWire(lock.name)), table(QUEUE, queue), omitted > 0 && muted(`${count(omitted, 'further caller')} not shown.`));
+  }
+
   async function release(lock) {
-    // With the fencing token, the request cannot evict a later holder. Escaped slashes keep a name from looking like another route.
-    const path = inKeyspace(keyspace, `locks/${refuseDots(lock.name).replaceAll('/', '%2F')}`);
-    const submit = () => call('DELETE', path, { query: { force: true, fence: lock.holder } });
+    // With the fencing token, the request cannot evict a later holder.
+    const submit = () => call('DELETE', pathOf(lock), { query: { force: true, fence: lock.holder } });
     const text = ['This takes ', code(fromWire(lock.name)), ` from holder ${lock.holder}. The store then refuses its protected writes, but cannot stop it.`];
     if (await confirm({ title: 'Release this lock?', text, action: 'Release', submit })) {
       toast('Released the lock.');
@@ -27,21 +45,25 @@ function locksCard(keyspace, prefix, signal) {
     }
   }
 
+  const buttonsOf = lock => [
+    rowButton('Show', fromWire(lock.name), () => show(lock)),
+    rowButton('Release', fromWire(lock.name), () => release(lock), 'danger'),
+  ];
   const locks = pagedTable([
     ['Name', lock => code(fromWire(lock.name)), 'half'],
-    ['Holder', lock => code(excerpt(fromBase64(lock.value), 120)), 'wide.half.clipped'],
+    ['Holder', describe, 'wide.half.clipped'],
     ['Fencing token', lock => lock.holder, 'wide.number'],
     ['Since', lock => time(lock.since), 'wide.number'],
     ['Time to live', lock => lock.ttl, 'wide.number'],
     ['Holders', lock => lock.holders, 'wide.number'],
     ['Waiters', lock => lock.waiters, 'number'],
-    ['', lock => rowButton('Release', fromWire(lock.name), () => release(lock), 'danger'), 'buttons'],
+    ['', buttonsOf, 'buttons'],
   ], pagesOf(inKeyspace(keyspace, 'locks'), { prefix: toWire(prefix) }, signal), 'No lock is held.');
-  return card('Locks', null, locks.element);
+  return card('Locks', null, keepFresh(locks, signal).element);
 }
 
 function leasesCard(keyspace, signal) {
-  const pathOf = id => inKeyspace(keyspace, `leases/${segment(id)}`);
+  const pathOf = id => pathOfLease(keyspace, id);
 
   async function show(id) {
     const lease = await get(pathOf(id));
@@ -65,7 +87,7 @@ function leasesCard(keyspace, signal) {
     ['Time to live', ({ ttl }) => ttl, 'wide.number'],
     ['', ({ lease }) => [rowButton('Show', lease, () => show(lease)), rowButton('Revoke', lease, () => revoke(lease), 'danger')], 'buttons'],
   ], pagesOf(inKeyspace(keyspace, 'leases'), {}, signal), 'There is no lease.');
-  return card('Leases', muted('the prefix does not apply'), leases.element);
+  return card('Leases', muted('the prefix does not apply'), keepFresh(leases, signal).element);
 }
 
 export function locksPage(context) {

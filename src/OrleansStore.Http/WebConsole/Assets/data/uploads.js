@@ -9,7 +9,10 @@ import { button, code, muted } from '../ui/widgets.js';
 /** Uploads one file, and returns false if the user skips it. An existing file is replaced only after a confirmation, and only in the version that was shown. */
 async function uploadOne(keyspace, name, file, progress, signal) {
   const former = await describeFile(keyspace, name, signal);
-  const text = former && [code(name), ` exists already. It has ${bytes(former.size)}, and was written at ${time(former.modified)}.`];
+  const text = former && [
+    code(name), ` exists already. It has ${bytes(former.size)}, and was written at ${time(former.modified)}.`,
+    ' Its metadata, expiry, lease, S3 headers and tags stay.',
+  ];
   if (former && !await confirm({ title: 'Replace this file?', text, action: 'Replace' })) {
     return false;
   }

@@ -1,28 +1,43 @@
 import { h } from '../ui/dom.js';
 import { field, select } from '../ui/forms.js';
 import { toast } from '../ui/notices.js';
-import { asHex, asText, compactJson, findJsonError, fromHex, fromText, indentJson } from './values.js';
+import { asHex, asText, compactJson, findJsonError, findMember, fromHex, fromText, indentJson, isDenseJson } from './values.js';
 
-/** Creates the editor of a value, with a choice between text and hexadecimal. `read()` returns the bytes, and throws if the digits are malformed. */
+/**
+ * Creates the editor of a value, with a choice between text and hexadecimal. `read()` returns the bytes, and throws if the digits are malformed.
+ * `selectMember(path)` moves the focus to a member of a JSON value.
+ */
 export function valueField(bytes) {
   const onkeydown = event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && area.form.requestSubmit();
   const area = h('textarea.code', { rows: 14, spellcheck: 'false', autocapitalize: 'off', onkeydown });
   const format = select([['text', 'Text'], ['hex', 'Hexadecimal']], 'text', { 'aria-label': 'Format', onchange: convert });
   let newline = null;
 
-  // JSON without white space is shown indented, and saved without it again.
-  let isIndented = false;
+  // JSON on one line is shown indented, and saved on one line again. This is the stored text in that case.
+  let dense = null;
 
   function show(value, prefersText) {
-    const readable = prefersText ? asText(value) : null;
-    [area.value, newline, format.value] = readable ? [readable.text, readable.newline, 'text'] : [asHex(value), null, 'hex'];
-    isIndented = Boolean(readable) && /^[[{]/.test(readable.text) && !findJsonError(value) && compactJson(readable.text) === readable.text;
-    area.value = isIndented ? indentJson(area.value) : area.value;
+    const shown = prefersText ? asText(value) : null;
+    [area.value, newline, format.value] = shown ? [shown.text, shown.newline, 'text'] : [asHex(value), null, 'hex'];
+    dense = shown && isDenseJson(shown.text) ? shown.text : null;
+    area.value = dense ? indentJson(dense) : area.value;
   }
 
   function read() {
     const typed = newline ? fromText(area.value, newline) : fromHex(area.value);
-    return isIndented && !findJsonError(typed) ? fromText(compactJson(area.value), newline) : typed;
+    if (!dense || findJsonError(typed)) {
+      return typed;
+    }
+
+    return fromText(compactJson(area.value) === compactJson(dense) ? dense : compactJson(area.value, dense), newline);
+  }
+
+  function selectMember(path) {
+    const range = newline && !findJsonError(read()) && findMember(area.value, path);
+    if (range) {
+      area.setSelectionRange(...range);
+      area.focus();
+    }
   }
 
   function convert() {
@@ -39,5 +54,5 @@ export function valueField(bytes) {
   }
 
   show(bytes, true);
-  return { element: h('div.value', {}, field('Value', area), format), read };
+  return { element: h('div.value', {}, field('Value', area), format), read, selectMember };
 }

@@ -21,18 +21,47 @@ export function findJsonError(bytes) {
   }
 }
 
-// These two change only the white space between tokens. Parsing would round large numbers, and reorder or drop members.
+// These functions change only the white space between tokens. Parsing would round large numbers, and reorder or drop members.
 const JSON_TOKENS = /"(?:[^"\\]|\\.)*"|\{\}|\[\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
-export const compactJson = text => (text.match(JSON_TOKENS) ?? []).join('');
+const tokensOf = text => [...text.matchAll(JSON_TOKENS)];
+
+/** Returns JSON on one line, with the white space that `sample` has after commas and colons, and at its end. */
+export function compactJson(text, sample = '') {
+  const tokens = tokensOf(sample);
+  const spaceAfter = mark => (sample[tokens.find(([token]) => token === mark)?.index + 1] === ' ' ? ' ' : '');
+  const spaces = new Map([[':', spaceAfter(':')], [',', spaceAfter(tokens.some(([token]) => token === ',') ? ',' : ':')]]);
+  return tokensOf(text).map(([token]) => token + (spaces.get(token) ?? '')).join('') + sample.slice(sample.trimEnd().length);
+}
+
+/** Whether a text is a JSON object or array on one line. Other JSON has a layout that its author chose. */
+export const isDenseJson = text => /^[ \t]*[[{]/.test(text) && !text.trim().includes('\n') && !findJsonError(fromText(text, '\n'));
 
 export function indentJson(text) {
   let depth = 0;
   const line = change => `\n${'  '.repeat(Math.min(depth += change, 32))}`;
-  return text.replace(JSON_TOKENS, token => (token === '{' || token === '[' ? token + line(1)
+  return compactJson(text).replace(JSON_TOKENS, token => (token === '{' || token === '[' ? token + line(1)
     : token === '}' || token === ']' ? line(-1) + token
       : token === ',' ? token + line(0)
         : token === ':' ? ': ' : token));
+}
+
+/** Returns the range [start, end) of the value of a member in valid JSON, or null. For an object or an array, it is that of the opening bracket. */
+export function findMember(text, path) {
+  const [tokens, names] = [tokensOf(text), []];
+  for (const [i, { 0: token, index }] of tokens.entries()) {
+    if (tokens[i + 1]?.[0] === ':') {
+      names[names.length - 1] = JSON.parse(token);
+    } else if (token === '}' || token === ']') {
+      names.pop();
+    } else if (tokens[i - 1]?.[0] === ':' && names.length === path.length && names.every((name, depth) => name === path[depth])) {
+      return [index, index + token.length];
+    } else if (token === '{' || token === '[') {
+      names.push(null);
+    }
+  }
+
+  return null;
 }
 
 export const fromText = (text, newline) => new TextEncoder().encode(text.replaceAll('\n', newline));
@@ -46,6 +75,12 @@ export function fromHex(text) {
   }
 
   return Uint8Array.from({ length: digits.length / 2 }, (_, i) => parseInt(digits.slice(2 * i, 2 * i + 2), 16));
+}
+
+/** As excerpt, with JSON indented. */
+export function readable(bytes, maxBytes) {
+  const text = excerpt(bytes, maxBytes);
+  return isDenseJson(text) ? indentJson(text) : text;
 }
 
 /** Returns the start of a value for reading: as text if it is text, or else in hexadecimal. */

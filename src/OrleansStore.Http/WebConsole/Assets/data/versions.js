@@ -25,23 +25,21 @@ function stateOf({ versioning: { latest, deleteMarker, mode, retainUntil, legalH
   ];
 }
 
-/** `selection` has either the `name` of a file or a `prefix`. */
-export function versionsCard(keyspace, selection, signal, reload) {
-  async function restore({ name, version }) {
-    const text = [`This copies version ${version} of `, code(name), ' to a new current version.'];
-    if (await confirm({ title: 'Bring back this version?', text, action: 'Bring back', submit: () => bringBack(keyspace, name, version) })) {
-      toast('Brought back the version.');
-      reload();
-    }
-  }
+function askRestoration(keyspace, { name, version }) {
+  const text = [`This copies version ${version} of `, code(name), ' to a new current version.'];
+  const submit = () => bringBack(keyspace, name, version).then(() => toast('Brought back the version.'));
+  return confirm({ title: 'Bring back this version?', text, action: 'Bring back', submit });
+}
 
+/** `selection` has either the `name` of a file or a `prefix`. */
+export function versionsCard(keyspace, selection, { signal, mayDiscard, reload }) {
   function actions(file) {
     const action = (label, run) => rowButton(label, `version ${file.version}`, run);
-    const changing = dialog => async () => await dialog(keyspace, file) && reload();
+    const changing = dialog => async () => await mayDiscard() && await dialog(keyspace, file) && reload();
     return [
       !file.versioning.deleteMarker && [
         action('Download', () => download(keyspace, file.name, file)),
-        !file.versioning.latest && action('Bring back…', () => restore(file)),
+        !file.versioning.latest && action('Bring back…', changing(askRestoration)),
         action('Protect…', changing(askProtection)),
       ],
       action('Remove…', changing(askDeletion)),

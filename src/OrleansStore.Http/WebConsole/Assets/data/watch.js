@@ -1,3 +1,4 @@
+import { serverNow } from '../api/http.js';
 import { fromBase64, fromWire } from '../api/names.js';
 import { followWatch } from '../api/watches.js';
 import { h, update } from '../ui/dom.js';
@@ -31,11 +32,17 @@ function columnsOf(keyspace, page) {
 function createLog(columns, signal) {
   const [element, total, placeholder] = [table(columns, []), muted(''), empty('No changes yet. They appear here as they happen.')];
   const body = element.querySelector('tbody');
-  let [pending, seen] = [[], 0];
+  let [latest, seen] = [[], 0];
+
+  // A watch that catches up gets one bucket after the other. The sort is stable, so the changes of a bucket keep their order.
+  const trim = () => { latest = latest.sort((left, right) => left.time - right.time).slice(-MAX_ROWS); };
   const timer = setInterval(() => {
-    body.prepend(...pending.slice(-MAX_ROWS).reverse().map(change => row(columns, change)));
-    [...body.children].slice(MAX_ROWS).forEach(each => each.remove());
-    pending = [];
+    trim();
+    const rows = latest.map(change => (change.row ??= row(columns, change))).reverse();
+    [...body.children].filter(each => !rows.includes(each)).forEach(each => each.remove());
+
+    // Rows that stay are not moved, so they keep the focus.
+    rows.forEach((each, i) => body.children[i] === each || body.insertBefore(each, body.children[i] ?? null));
     placeholder.hidden = seen > 0;
     update(total, `${count(seen, 'change')}${seen > MAX_ROWS ? `, the latest ${MAX_ROWS} shown` : ''}`);
   }, DRAW_INTERVAL_MS);
@@ -45,7 +52,10 @@ function createLog(columns, signal) {
     total,
     add({ time, changes }) {
       seen += changes.length;
-      pending = [...pending.slice(-MAX_ROWS), ...changes.map(change => ({ ...change, time }))];
+      latest.push(...changes.slice(-MAX_ROWS).map(change => ({ ...change, time: Date.parse(time) })));
+      if (latest.length > 2 * MAX_ROWS) {
+        trim();
+      }
     },
   };
 }
@@ -64,7 +74,7 @@ export function watchPage(context) {
     changed: log.add,
     connected: () => update(state, badge('good', 'Live')),
     interrupted: reason => update(state, badge('warning', 'Reconnecting'), ' ', muted(reason)),
-    skipped: () => update(messages, notice('warning', `Changes before ${clock(Date.now())} are missing, because the store no longer had them.`)),
+    skipped: () => update(messages, notice('warning', `Changes before ${clock(serverNow())} are missing, because the store no longer had them.`)),
   };
 
   // A browser has six connections to a host for all its tabs, so a hidden tab gives up its own. It catches up when it is shown again.

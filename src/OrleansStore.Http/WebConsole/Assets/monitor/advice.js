@@ -49,6 +49,7 @@ export const ADVICE = new Map(Object.entries({
   opening: ['warning', 'A datacenter is starting', WAIT],
   stopping: ['warning', 'A datacenter is stopping', 'Stop no other one until it is back.'],
   removed: ['warning', 'A datacenter was removed', 'Stop its process, and use the console of another datacenter.'],
+  'buckets-moving': ['info', 'Buckets are moving', WAIT],
   'release-differs': ['info', 'Releases differ', null],
   'memory-differs': ['info', 'Memory limits differ', null],
   'upgrade-pending': ['info', 'An upgrade is pending', 'Run `ostore upgrade finalize` once you no longer want to roll back.'],

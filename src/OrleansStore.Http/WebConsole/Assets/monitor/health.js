@@ -1,11 +1,19 @@
 // Decides how healthy the store is from the reports of its silos. It does no IO.
 import { count, list } from '../ui/format.js';
 import { ADVICE } from './advice.js';
+import { findBackupProblems } from './backups.js';
 
 const LEVELS = ['critical', 'warning', 'info'];
 
-// The links and the topology show these better.
-const SHOWN_ELSEWHERE = ['datacenter-unreachable', 'buckets-moving'];
+const HEADLINES = {
+  good: 'The store is healthy',
+  info: 'The store is healthy, with notes',
+  warning: 'The store works, but needs attention',
+  critical: 'The store needs action now',
+};
+
+// The links show this better.
+const SHOWN_ELSEWHERE = ['datacenter-unreachable'];
 
 const STATES = {
   ready: ['good', 'Ready'],
@@ -89,28 +97,39 @@ function findReportedProblems(silos) {
   });
 }
 
-function findKeyspaceProblems(keyspaces = []) {
-  return keyspaces.filter(keyspace => keyspace.withoutMajority > 0).map(keyspace => ({
+const findKeyspaceProblems = ({ name, state, buckets, withoutMajority, unreachable }) => [
+  withoutMajority > 0 && {
     level: 'critical',
-    title: `Keyspace ${keyspace.name} has no majority`,
-    detail: `${keyspace.withoutMajority} of its ${count(keyspace.buckets, 'bucket')} cannot be read or written.`,
-    advice: `Bring back ${keyspace.unreachable.length ? list(keyspace.unreachable) : 'the unreachable datacenters'}.`,
-  }));
-}
+    title: `Keyspace ${name} has no majority`,
+    detail: `${withoutMajority} of its ${count(buckets, 'bucket')} cannot be read or written.`,
+    advice: `Bring back ${unreachable.length ? list(unreachable) : 'the unreachable datacenters'}.`,
+  },
+  state === 'restoring' && {
+    level: 'warning',
+    title: `Keyspace ${name} is closed for a restore`,
+    detail: 'It refuses all requests until the restore has ended.',
+    advice: 'If that has stopped, repeat it under Backups, or give it up there or with `ostore restore --abort`.',
+  },
+  state === 'deleting' && { level: 'warning', title: `Keyspace ${name} is being deleted`, advice: 'If that has stopped, delete it again under Keyspaces.' },
+].filter(Boolean);
 
-/** Returns { level, headline, findings, datacenters, links } for the responses of /v1/status and /v1/silos. The worst finding comes first. */
-export function assess(status, silos) {
+/**
+ * Returns { level, headline, findings, datacenters, links } for the responses of /v1/status and /v1/silos, and the last check of the backups.
+ * The worst finding comes first. Everything that `ostore status` warns of is a finding, and the level is good only without any.
+ */
+export function assess(status, silos, backups) {
   const missing = findMissingSilos(status.datacenters, silos);
   const links = linksOf(status.datacenters, silos, missing);
   const datacenters = status.datacenters.map(({ name }) => {
     const state = stateOf(name, silos, links, missing);
     return { name, state, level: STATES[state][0], text: STATES[state][1] };
   });
-  const findings = [...findNetworkProblems(datacenters, links, missing), ...findReportedProblems(silos), ...findKeyspaceProblems(status.keyspaces)]
-    .sort((left, right) => LEVELS.indexOf(left.level) - LEVELS.indexOf(right.level));
-  const level = findings.length === 0 || findings[0].level === 'info' ? 'good' : findings[0].level;
-  const headline = { good: 'The store is healthy', warning: 'The store works, but needs attention', critical: 'The store needs action now' }[level];
-  return { level, headline, findings, datacenters, links };
+  const findings = [
+    ...findNetworkProblems(datacenters, links, missing), ...findReportedProblems(silos), ...(status.keyspaces ?? []).flatMap(findKeyspaceProblems),
+    ...findBackupProblems(backups),
+  ].sort((left, right) => LEVELS.indexOf(left.level) - LEVELS.indexOf(right.level));
+  const level = findings[0]?.level ?? 'good';
+  return { level, headline: HEADLINES[level], findings, datacenters, links };
 }
 
 /** Returns the health to show if this datacenter does not respond. What it reported before is no longer known to be true. */

@@ -1,5 +1,5 @@
 // Polls the state of the store, whichever page is open. Its requests wake no bucket.
-import { call } from '../api/http.js';
+import { call, get } from '../api/http.js';
 import { session } from '../api/session.js';
 import { assess, assessSilence } from './health.js';
 import { trafficBetween } from './traffic.js';
@@ -7,6 +7,11 @@ import { trafficBetween } from './traffic.js';
 const INTERVAL_MS = 2000;
 const HIDDEN_INTERVAL_MS = 10_000;
 const TIMEOUT_MS = 3000;
+
+// A check of the backups reads their targets.
+const BACKUPS_INTERVAL_MS = 60_000;
+const BACKUPS_RETRY_MS = 5000;
+const CHECKED_BACKUPS = 10;
 
 /** How long the samples of the traffic are kept. */
 export const HISTORY_MS = 5 * 60_000;
@@ -21,10 +26,28 @@ async function poll(signal) {
     // A store that is not formed, or has removed this datacenter, has no topology. The reports of the silos say why.
     const [status, silos, topology] = await Promise.all([read('v1/status'), read('v1/silos'), read('v1/topology').catch(() => null)]);
     const traffic = former?.silos ? trafficBetween(former.silos, silos) : null;
-    return { status, silos, topology, traffic, health: assess(status, silos.silos), updated: Date.now() };
+    return { status, silos, topology, traffic, health: assess(status, silos.silos, monitor.backups), updated: Date.now() };
   } catch (error) {
     return { ...former, silos: null, traffic: null, health: assessSilence(former?.health, former?.status?.datacenter, error) };
   }
+}
+
+async function checkBackups(signal) {
+  const listing = session.mayManageBackups ? get('v1/backups', { limit: CHECKED_BACKUPS }, signal) : { backups: [] };
+  const checked = await Promise.all([get('v1/backups/status', {}, signal), listing])
+    .then(([{ targets }, { backups }]) => ({ targets, backups }), error => ({ error }));
+  if (signal.aborted) {
+    return;
+  }
+
+  monitor.backups = checked;
+  if (monitor.state?.silos) {
+    monitor.state.health = assess(monitor.state.status, monitor.state.silos.silos, checked);
+    events.dispatchEvent(new Event('change'));
+  }
+
+  const isKnown = checked.targets?.every(target => target.readable);
+  setTimeout(() => signal.aborted || checkBackups(signal), isKnown ? BACKUPS_INTERVAL_MS : BACKUPS_RETRY_MS);
 }
 
 async function loop(signal) {
@@ -46,6 +69,9 @@ export const monitor = {
   /** The latest { status, silos, topology, traffic, health, updated }, or null. If the datacenter is silent, only `health` is certain to be there. */
   state: null,
 
+  /** The latest check of the backups: { targets, backups }, { error }, or null. Only an administrator gets the list of backups. */
+  backups: null,
+
   /** The samples of the traffic, oldest first. A sample without figures is a gap. */
   history: [],
 
@@ -63,8 +89,9 @@ export const monitor = {
     run = new AbortController();
     if (session.caller && session.may('monitor')) {
       loop(run.signal);
+      checkBackups(run.signal);
     } else if (this.state) {
-      this.state = null;
+      [this.state, this.backups] = [null, null];
       events.dispatchEvent(new Event('change'));
     }
   },

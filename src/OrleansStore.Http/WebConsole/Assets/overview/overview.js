@@ -1,4 +1,4 @@
-import { drawBackupSummary, findBackupProblems } from '../admin/backups.js';
+import { drawBackupSummary } from '../admin/backups.js';
 import { drawDiskSummary, listDisks } from '../admin/disks.js';
 import { drawMoves } from '../admin/moves.js';
 import { get } from '../api/http.js';
@@ -14,7 +14,7 @@ import { drawMap } from './map.js';
 import { drawRing } from './ring.js';
 import { drawVerdict } from './verdict.js';
 
-// Counting blocks wakes buckets, and listing backups reads their targets. So these panels are refreshed rarely, and whenever the health changes.
+// Counting blocks wakes buckets. So that panel is refreshed rarely, and whenever the health changes.
 const SLOW_INTERVAL_MS = 60_000;
 
 const THROUGHPUT = [
@@ -35,12 +35,12 @@ let endpoints = [];
 
 const more = (page, subject) => h('a', { href: hrefOf(page), 'aria-label': `Manage ${subject}` }, 'Manage');
 
-function refreshRarely(regions, signal) {
+function refreshRarely(panel, signal) {
   let [last, at] = [null, Date.now()];
   monitor.subscribe(() => {
     const health = monitor.state?.health.findings.map(finding => finding.title).join();
     if (last !== null && !document.hidden && (health !== last || Date.now() - at > SLOW_INTERVAL_MS)) {
-      regions.forEach(each => each.refresh());
+      panel.refresh();
       [last, at] = [health, Date.now()];
     }
 
@@ -84,25 +84,17 @@ export function overviewPage({ signal }) {
   }
 
   const ring = ringPanel(signal);
-  const [verdict, map, moves] = Array.from({ length: 3 }, () => h('div.region', {}, empty('Loading…')));
+  const [verdict, map, moves, backups] = Array.from({ length: 4 }, () => h('div.region', {}, empty('Loading…')));
   const [stamp, panels] = [muted(''), h('div.panels')];
   const disks = region(async () => drawDiskSummary(await listDisks(signal)), signal);
-  let backupProblems = [];
-  const backups = region(async () => {
-    if (!session.may('backup')) {
-      return empty('This panel needs the right backup.');
-    }
-
-    const answer = await get('v1/backups', { limit: 10 }, signal);
-    backupProblems = findBackupProblems(answer);
-    return drawBackupSummary(answer);
-  }, signal);
   get('v1/endpoints', {}, signal).then(answer => { endpoints = answer.endpoints; }, console.debug);
-  refreshRarely([disks, backups], signal);
+  refreshRarely(disks, signal);
+  monitor.restart();
   monitor.subscribe(() => {
     const { state } = monitor;
     if (state) {
-      update(verdict, drawVerdict(state, backupProblems, endpoints));
+      update(verdict, drawVerdict(state, endpoints));
+      update(backups, drawBackupSummary(monitor.backups));
       panels.classList.toggle('stale', state.health.level === 'unknown');
     }
 
@@ -122,6 +114,6 @@ export function overviewPage({ signal }) {
     h('div.trio', {},
       card('Bucket moves', null, moves),
       card('Disks', more('datacenters', 'disks'), disks.element),
-      card('Backups', more('backups', 'backups'), backups.element)));
+      card('Backups', more('backups', 'backups'), backups)));
   return [heading('Overview', null, stamp), verdict, panels];
 }

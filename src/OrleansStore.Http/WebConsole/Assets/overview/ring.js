@@ -1,6 +1,6 @@
 // The hash ring. Buckets are in the order of their hashes; the outer band shows the leader, and the inner band the primary datacenter.
 import { h, svg } from '../ui/dom.js';
-import { number } from '../ui/format.js';
+import { bucketNumber, number } from '../ui/format.js';
 import { colorOf } from './colors.js';
 
 const MAX_SEGMENTS = 256;
@@ -27,7 +27,7 @@ function drawSegment(status, group, index, count) {
   const leader = { led: `led by ${bucket.leader}`, asleep: 'asleep', leaderless: 'no leader' }[bucket.kind];
   const stroke = { led: colorOf(status, bucket.leader), asleep: 'var(--border-strong)', leaderless: 'var(--critical)' }[bucket.kind];
   return svg('g', {},
-    svg('title', {}, `Bucket ${bucket.id}: ${leader}. Primary ${bucket.primary}, replicas in ${bucket.replicas.join(', ')}.`),
+    svg('title', {}, `Bucket ${bucketNumber(bucket.id)}: ${leader}. Primary ${bucket.primary}, replicas in ${bucket.replicas.join(', ')}.`),
     svg('path.leader', { d: arc(88, index, count), style: { stroke } }),
     svg('path.primary', { d: arc(70, index, count), style: { stroke: colorOf(status, bucket.primary) } }));
 }

@@ -33,8 +33,8 @@ function drawAlternatives(endpoints, own) {
     others.map(each => h('a.button.small', { href: `${each.address.replace(/\/$/, '')}/console/` }, each.silo ?? each.datacenter)));
 }
 
-export function drawVerdict(state, furtherFindings, endpoints) {
-  const [{ level, headline }, findings] = [state.health, [...state.health.findings, ...furtherFindings]];
+export function drawVerdict(state, endpoints) {
+  const { level, headline, findings } = state.health;
   return h(`section.verdict.${level}`, { 'aria-label': 'Health' },
     h('header', {}, icon(level), h('div', {}, h('h2', {}, headline), h('p', {}, summarize(state)))),
     findings.length > 0 && h('ul.findings', {}, findings.map(drawFinding)),

@@ -49,6 +49,8 @@ export function confirm({ title, text, action, submit, name }) {
   });
 }
 
+export const confirmDiscard = () => confirm({ title: 'Discard your edits?', text: 'They have not been saved.', action: 'Discard' });
+
 /** Shows information, and resolves when the user closes it. */
 export function inform(title, ...content) {
   return new Promise(resolve => {

@@ -12,6 +12,9 @@ export function bytes(value) {
   return `${number(value / 1024 ** power)} ${BYTE_UNITS[power]}`;
 }
 
+/** Returns the number of a bucket in its keyspace. The upper half of its id is the keyspace. */
+export const bucketNumber = id => id % 2 ** 32;
+
 export const milliseconds = value => (value >= 1000 ? `${number(value / 1000)} s` : `${value < 1 ? +value.toFixed(2) : number(value)} ms`);
 
 export function duration(seconds) {

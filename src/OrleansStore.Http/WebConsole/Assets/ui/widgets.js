@@ -1,6 +1,8 @@
 import { h, update } from './dom.js';
 import { problem, toast } from './notices.js';
 
+const REFRESH_MS = 4000;
+
 /** Returns the address of a page of the console. Names are parameters, so no key can be mistaken for a page. */
 export function hrefOf(page, parameters = {}) {
   const query = new URLSearchParams(Object.entries(parameters).filter(([name, value]) => value && !(name === 'keyspace' && value === 'default')));
@@ -64,25 +66,51 @@ export function table(columns, items, whenEmpty) {
   return h('div.table', {}, h('table', {}, h('thead', {}, h('tr', {}, titles)), h('tbody', {}, items.map(item => row(columns, item)))));
 }
 
-/** Creates a region whose content is loaded. Only the latest load is shown, and a failure replaces the content. */
-export function region(load, signal) {
-  const element = h('div.region', {}, empty('Loading…'));
-  let latest = 0;
-  const refresh = async () => {
-    const turn = ++latest;
-    const content = await load().catch(problem);
-    if (turn === latest && !signal.aborted) {
-      update(element, content);
+/**
+ * Refreshes a region or a table regularly, so that it shows changes that were made elsewhere. It pauses under a dialog, which returns the focus to its button.
+ * It also pauses after a refusal, which would fill the audit log.
+ */
+export function keepFresh(view, signal, interval = REFRESH_MS) {
+  const later = () => setTimeout(async () => {
+    if (!signal.aborted) {
+      await (document.hidden || document.querySelector('dialog') || view.isRefused || view.poll());
+      later();
     }
-  };
-  refresh();
-  return { element, refresh };
+  }, interval);
+  later();
+  return view;
 }
 
-/** Creates a table that grows by pages. `load(next)` returns { entries, next }, and a page may be empty. */
+/** Shows the result of `load` with `show({ result, error })`, unless a later load has begun. `poll` loads only if none is running. */
+function loader(load, show) {
+  let [latest, running] = [0, 0];
+  const view = {
+    element: h('div.region', {}, empty('Loading…')),
+    async refresh() {
+      const turn = ++latest;
+      running++;
+      const outcome = await load().then(result => ({ result }), error => ({ error }));
+      running--;
+      if (turn === latest) {
+        view.isRefused = [401, 403].includes(outcome.error?.status);
+        show(outcome);
+      }
+    },
+    poll: () => running === 0 && view.refresh(),
+  };
+  view.refresh();
+  return view;
+}
+
+/** Creates a region whose content is loaded. A failure replaces the content. */
+export function region(load, signal) {
+  const view = loader(load, ({ result, error }) => signal.aborted || update(view.element, error ? problem(error) : result));
+  return view;
+}
+
+/** Creates a table that grows by pages. `load(next)` returns { entries, next }, and a page may be empty. Once it has grown, only `refresh` resets it. */
 export function pagedTable(columns, load, whenEmpty) {
-  const [element, footer] = [h('div.region', {}, empty('Loading…')), h('footer')];
-  let latest = 0;
+  let [next, hasGrown, resets] = [null, false, 0];
   const loadSome = async from => {
     let page = await load(from);
     while (page.entries.length === 0 && page.next) {
@@ -91,24 +119,30 @@ export function pagedTable(columns, load, whenEmpty) {
 
     return page;
   };
-  const offer = (next, turn) => footer.replaceChildren(...(next ? [button('Load more', () => append(next, turn))] : []));
-  const append = async (from, turn) => {
-    const page = await loadSome(from);
-    if (turn === latest) {
+  const footer = () => h('footer', {}, next ? button('Load more', append) : null);
+  const append = async () => {
+    hasGrown = true;
+    const [turn, page] = [resets, await loadSome(next)];
+    if (turn === resets) {
       const rows = page.entries.map(entry => row(columns, entry));
-      element.querySelector('tbody').append(...rows);
-      offer(page.next, turn);
+      view.element.querySelector('tbody').append(...rows);
+      next = page.next;
+      view.element.lastChild.replaceWith(footer());
       rows[0]?.querySelector('a, button')?.focus();
     }
   };
-  const refresh = async () => {
-    const turn = ++latest;
-    const page = await loadSome().catch(error => ({ error }));
-    if (turn === latest) {
-      element.replaceChildren(page.error ? problem(page.error) : table(columns, page.entries, whenEmpty), footer);
-      offer(page.next, turn);
+  const view = loader(loadSome, ({ result, error }) => {
+    if (!hasGrown) {
+      [next, resets] = [result?.next, resets + 1];
+      update(view.element, error ? problem(error) : table(columns, result.entries, whenEmpty), footer());
     }
-  };
-  refresh();
-  return { element, refresh };
+  });
+  const { refresh, poll } = view;
+  return Object.assign(view, {
+    poll: () => hasGrown || poll(),
+    refresh() {
+      hasGrown = false;
+      return refresh();
+    },
+  });
 }

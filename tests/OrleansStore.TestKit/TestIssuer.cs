@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Listening;
 
-namespace OrleansStore.Http.Tests.Access;
+namespace OrleansStore.TestKit;
 
 /// <summary>An OpenID Connect issuer on loopback. It signs tokens without the library that the store uses to validate them.</summary>
 internal sealed class TestIssuer : IAsyncDisposable
