@@ -99,7 +99,7 @@ public sealed class StoreTransaction
     /// <exception cref="ArgumentException">A parameter is out of its range, or the round reads or writes too many keys.</exception>
     /// <exception cref="StoreException">The read was not served in time, or was refused.</exception>
     public ValueTask UpdateAsync(StoreKey key, ReadOnlyMemory<byte> value, string? contentType = null, CancellationToken cancellationToken = default) =>
-        _round.UpdateAsync(Qualify(key), value, contentType, cancellationToken);
+        Track(_round.UpdateAsync(Qualify(key), value, contentType, cancellationToken));
 
     /// <summary>Adds a put or a delete to the round. Use it for a put with a lease, flags or an instant of expiry.</summary>
     /// <param name="operation">The put or delete.</param>
@@ -175,6 +175,14 @@ public sealed class StoreTransaction
     /// <summary>Deletes a file when the round has ended. A missing file is not a failure.</summary>
     /// <exception cref="ArgumentException">The path is invalid, or the round already changes the file or writes too many keys.</exception>
     public void DeleteFile(string path) => FileRound.WriteFile(Qualify(FileSteps.Delete(path)), QualifyPath(path));
+
+    /// <summary>Makes the round fail if its function returns before a write has succeeded, unless it has awaited that write.</summary>
+    internal ValueTask Track(ValueTask write) =>
+        write.IsCompletedSuccessfully ? write : new(_round.Track(new RoundWrite.WithoutResult(write.AsTask())), token: 0);
+
+    /// <inheritdoc cref="Track(ValueTask)"/>
+    internal ValueTask<T> Track<T>(ValueTask<T> write) =>
+        write.IsCompletedSuccessfully ? write : new(_round.Track(new RoundWrite.WithResult<T>(write.AsTask())), token: 0);
 
     /// <inheritdoc cref="TransactRound.DependOn"/>
     internal void DependOn(Guard guard) => _round.DependOn(Qualify(guard));

@@ -55,10 +55,9 @@ public sealed class DocumentTransaction<T>
     /// <exception cref="UniqueIndexException">Another document has the same value in a unique index.</exception>
     /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/>, the condition failed.</exception>
     /// <exception cref="ArgumentException">The id is invalid, or the document does not fit an index.</exception>
-    public async ValueTask PutAsync(
+    public ValueTask PutAsync(
         string id, T document, WriteCondition condition = default, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
-        await _round.PutAsync(_collection.Writer.PutOf(id, document, timeToLive, _round.Schema), isUpdate: false, condition, cancellationToken)
-            .ConfigureAwait(false);
+        _round.Transaction.Track(ReplaceAsync(id, document, condition, timeToLive, cancellationToken));
 
     /// <summary>Creates or replaces a whole document, without a condition.</summary>
     public ValueTask PutAsync(string id, T document, CancellationToken cancellationToken) => PutAsync(id, document, default, null, cancellationToken);
@@ -70,7 +69,22 @@ public sealed class DocumentTransaction<T>
     /// <returns>The new document; null if there is none with this id.</returns>
     /// <exception cref="UniqueIndexException">Another document has the same value in a unique index.</exception>
     /// <exception cref="NotSupportedException">A newer program has written the document, and the update cannot be sure to keep it right.</exception>
-    public async ValueTask<T?> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default)
+    public ValueTask<T?> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default) =>
+        _round.Transaction.Track(ChangeAsync(id, change, cancellationToken));
+
+    /// <summary>Deletes a document, and returns whether it existed.</summary>
+    /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/>, the condition failed.</exception>
+    public ValueTask<bool> DeleteAsync(string id, WriteCondition condition = default, CancellationToken cancellationToken = default) =>
+        _round.Transaction.Track(_round.DeleteAsync(_collection.Stored.Keys.Document(id), condition, cancellationToken));
+
+    /// <summary>Deletes a document without a condition, and returns whether it existed.</summary>
+    public ValueTask<bool> DeleteAsync(string id, CancellationToken cancellationToken) => DeleteAsync(id, default, cancellationToken);
+
+    private async ValueTask ReplaceAsync(string id, T document, WriteCondition condition, TimeSpan? timeToLive, CancellationToken cancellationToken) =>
+        await _round.PutAsync(_collection.Writer.PutOf(id, document, timeToLive, _round.Schema), isUpdate: false, condition, cancellationToken)
+            .ConfigureAwait(false);
+
+    private async ValueTask<T?> ChangeAsync(string id, Func<T, T> change, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(change);
         var key = _collection.Stored.Keys.Document(id);
@@ -86,12 +100,4 @@ public sealed class DocumentTransaction<T>
         await _round.PutAsync(put, isUpdate: true, WriteCondition.ValueIs(item.Value), cancellationToken).ConfigureAwait(false);
         return document;
     }
-
-    /// <summary>Deletes a document, and returns whether it existed.</summary>
-    /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/>, the condition failed.</exception>
-    public ValueTask<bool> DeleteAsync(string id, WriteCondition condition = default, CancellationToken cancellationToken = default) =>
-        _round.DeleteAsync(_collection.Stored.Keys.Document(id), condition, cancellationToken);
-
-    /// <summary>Deletes a document without a condition, and returns whether it existed.</summary>
-    public ValueTask<bool> DeleteAsync(string id, CancellationToken cancellationToken) => DeleteAsync(id, default, cancellationToken);
 }

@@ -31,7 +31,28 @@ public sealed class QueueTransaction<T>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False if such a job is waiting. That job keeps its value and its time.</returns>
     /// <exception cref="ArgumentException">The value, the delay or the id is too large, or the round writes too many keys.</exception>
-    public async ValueTask<bool> EnqueueAsync(T value, TimeSpan delay = default, string? id = null, CancellationToken cancellationToken = default)
+    public ValueTask<bool> EnqueueAsync(T value, TimeSpan delay = default, string? id = null, CancellationToken cancellationToken = default) =>
+        _transaction.Track(AddAsync(value, delay, id, cancellationToken));
+
+    /// <summary>Deletes the job with an id that waits for its first attempt. Returns false if there is none.</summary>
+    /// <remarks>If the round commits, that job has not started and never will.</remarks>
+    public ValueTask<bool> CancelAsync(string id, CancellationToken cancellationToken = default)
+    {
+        return _transaction.Track(UseIdAsync(id, Cancel, cancellationToken));
+
+        bool Cancel(StoreKey reservation, StoreKey? waiting)
+        {
+            if (waiting is { } key)
+            {
+                _transaction.Delete(reservation);
+                _transaction.Delete(key);
+            }
+
+            return waiting is not null;
+        }
+    }
+
+    private async ValueTask<bool> AddAsync(T value, TimeSpan delay, string? id, CancellationToken cancellationToken)
     {
         var put = _values.CreateJob(_queue, value, id, delay);
         if (id is null)
@@ -51,24 +72,6 @@ public sealed class QueueTransaction<T>
             }
 
             return waiting is null;
-        }
-    }
-
-    /// <summary>Deletes the job with an id that waits for its first attempt. Returns false if there is none.</summary>
-    /// <remarks>If the round commits, that job has not started and never will.</remarks>
-    public ValueTask<bool> CancelAsync(string id, CancellationToken cancellationToken = default)
-    {
-        return UseIdAsync(id, Cancel, cancellationToken);
-
-        bool Cancel(StoreKey reservation, StoreKey? waiting)
-        {
-            if (waiting is { } key)
-            {
-                _transaction.Delete(reservation);
-                _transaction.Delete(key);
-            }
-
-            return waiting is not null;
         }
     }
 

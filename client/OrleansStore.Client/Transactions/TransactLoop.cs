@@ -72,6 +72,7 @@ internal sealed class TransactLoop<T>(IStore view, Func<StoreTransaction, ValueT
         try
         {
             result = await work(new StoreTransaction(round, view, _place.Namespace, keyspace: null)).ConfigureAwait(false);
+            round.ThrowIfWriteIsDropped();
         }
         catch (Exception failure)
         {

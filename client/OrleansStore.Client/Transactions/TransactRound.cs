@@ -23,6 +23,7 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
     private readonly List<string> _changedFiles = [];
     private readonly HashSet<LockToken> _locks = [.. place.Locks];
     private readonly Dictionary<object, IRoundPart> _parts = [];
+    private readonly List<RoundWrite> _startedWrites = [];
 
     // The guards of reads that the parts have made themselves.
     private readonly List<Guard> _dependencies = [];
@@ -124,6 +125,30 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
             }
 
             _written[key] = operation;
+        }
+    }
+
+    public T Track<T>(T write)
+        where T : RoundWrite
+    {
+        lock (_gate)
+        {
+            _startedWrites.Add(write);
+            return write;
+        }
+    }
+
+    /// <summary>Prevents a commit that lacks one of the function's writes.</summary>
+    public void ThrowIfWriteIsDropped()
+    {
+        lock (_gate)
+        {
+            if (_startedWrites.Find(static write => write.IsDropped) is { } dropped)
+            {
+                throw new InvalidOperationException(
+                    "The function of the transaction did not await one of its writes, so nothing was written. Make it async, and await every call.",
+                    dropped.Failure);
+            }
         }
     }
 
