@@ -11,7 +11,7 @@ public static class UndeleteExtensions
     /// <summary>Restores the records under a prefix that have been deleted since a time, each as it was when it was deleted.</summary>
     /// <remarks>
     /// A record gets back its expiry, lease and flags, and a permanent record stays permanent. A record is not restored if it has expired, if its lease has
-    /// ended, or if another record has its key. A call that was interrupted can be repeated.
+    /// ended, if another record has its key, or if it belongs to a queue. A call that was interrupted can be repeated.
     /// </remarks>
     /// <param name="store">The store.</param>
     /// <param name="prefix">The key prefix; empty for all keys.</param>

@@ -17,4 +17,7 @@ public enum UndeleteObstacle
 
     /// <summary>It is a document that does not fit its collection any more.</summary>
     InvalidDocument = 5,
+
+    /// <summary>It belongs to a queue. Completing a job deletes its record, so the job would run again.</summary>
+    BelongsToQueue = 6,
 }

@@ -11,6 +11,9 @@ public readonly record struct UndeleteOutcome(long Restored, long Replaced)
     /// <summary>How many documents were not restored because their collection refused them. A dry run does not find those.</summary>
     public long Refused { get; init; }
 
+    /// <summary>How many were not restored because they belong to queues.</summary>
+    public long QueueRecords { get; init; }
+
     /// <summary>The history that was missing, with <see cref="UndeleteOptions.AllowsGaps"/>; null if all deletions were found.</summary>
     public HistoryGap? Gap { get; init; }
 }

@@ -30,6 +30,26 @@ public sealed class UndeleteTests(StoreFixture own) : IClassFixture<StoreFixture
         Assert.Equal("new", (await _ostore.RunAsync("get", "u/b")).Ends(ExitCode.Ok).Output.TrimEnd());
     }
 
+    [Theory]
+    [InlineData("whole", "~whole/")]
+    [InlineData("view", "", "--namespace", "view")]
+    public async Task Undelete_SkipsAndCountsTheRecordsOfQueues(string space, params string[] selection)
+    {
+        foreach (var key in new[] { "mail@queue/1", "mails/@queue/running/1", "mails/@queue/waiting/1" })
+        {
+            await RunAsync("put", key, """{"value":1}""", "--namespace", space);
+        }
+
+        await RunAsync("del", "--prefix", $"~{space}/", "--expect", "3");
+
+        Assert.StartsWith("would restore 1 records", (await RunAsync(["undelete", .. selection, "--dry-run"])).Output, StringComparison.Ordinal);
+        var done = await RunAsync(["undelete", .. selection, "-o", "json"]);
+
+        Assert.Equal((1, 2), (done.Json.GetProperty("count").GetInt32(), done.Json.GetProperty("queueRecords").GetInt32()));
+        Assert.Contains("2 records of queues were skipped", done.Errors);
+        Assert.Equal(["mail@queue/1"], (await RunAsync("scan", "--keys-only", "--namespace", space)).Lines);
+    }
+
     [Fact]
     public async Task Undelete_KeepsRecordsPermanent_AndListsThoseWhoseLeaseHasEnded()
     {

@@ -53,7 +53,7 @@ internal sealed record OutcomeOutput(string Outcome, string Key, ulong? Revision
 
 internal sealed record PrefixOutput(
     string Status, string Prefix, long Count, long? Replaced = null, long? Ended = null, int? IncompleteBuckets = null, string? CompleteSince = null,
-    long? Refused = null);
+    long? Refused = null, long? QueueRecords = null);
 
 internal sealed record WatchOutput(string Event, string? Token, ulong? Bucket, ulong? Revision, string? Time, IEnumerable<ChangeOutput>? Changes);
 

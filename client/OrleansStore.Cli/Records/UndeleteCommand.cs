@@ -24,7 +24,8 @@ internal sealed class UndeleteCommand : CliCommand
             "undelete",
             "Restores recently deleted records with a key prefix.\n"
                 + "Records keep their time to live, lease and flags. A newer record with the same key is not overwritten. Records that cannot be restored "
-                + "are listed. If a collection refuses documents, or the history of some buckets is too short, it restores the rest and exits with 1.",
+                + "are listed. If a collection refuses documents, or the history of some buckets is too short, it restores the rest and exits with 1. "
+                + "The records of queues are skipped, because completed jobs would run again.",
             "ostore undelete orders/ --since 5m --dry-run",
             "ostore undelete orders/ --since 5m") => this.AddAll(_prefix, _since, _dryRun);
 
@@ -38,7 +39,7 @@ internal sealed class UndeleteCommand : CliCommand
             IsDryRun = isDryRun,
             Progress = done,
             AllowsGaps = true,
-            OnNotRestored = (key, obstacle) => session.Notify($"not restored: {KeyText.Show(key)}: {Describe(obstacle)}"),
+            OnNotRestored = (key, obstacle) => Report(session, key, obstacle),
             Timeout = session.PageTimeout,
         };
         var running = session.Store.UndeletePrefixAsync(prefix, session.Host.Time.GetUtcNow() - _since.Read(arguments), options, cancellationToken).AsTask();
@@ -55,10 +56,15 @@ internal sealed class UndeleteCommand : CliCommand
         var outcome = await running;
         var result = new PrefixOutput(
             isDryRun ? "counted" : "restored", KeyText.Encode(prefix), outcome.Restored, outcome.Replaced, outcome.Ended,
-            outcome.Gap?.Buckets, outcome.Gap?.CompleteSince.ToString(), outcome.Refused);
+            outcome.Gap?.Buckets, outcome.Gap?.CompleteSince.ToString(), outcome.Refused, outcome.QueueRecords);
         var summary = $"{(isDryRun ? "would restore" : "restored")} {outcome.Restored} records under {KeyText.Show(prefix)}";
         string[] lines = outcome.Replaced > 0 ? [summary, $"{outcome.Replaced} other keys have newer records, which were kept"] : [summary];
         session.WriteResult(result, RecordJson.Default.PrefixOutput, lines);
+        if (outcome.QueueRecords > 0)
+        {
+            session.Notify($"ostore: {outcome.QueueRecords} records of queues were skipped, because completed jobs would run again.");
+        }
+
         if (outcome.Refused > 0)
         {
             session.Notify($"ostore: {outcome.Refused} documents were not restored, because their collection refused them. "
@@ -74,6 +80,15 @@ internal sealed class UndeleteCommand : CliCommand
             + "Records that were deleted there before that time cannot be listed or restored.");
         session.Notify("If records are missing, import them from an export with --if-absent. A keyspace keeps more history with --history-bytes.");
         return ExitCode.Failed;
+    }
+
+    private static void Report(CliSession session, StoreKey key, UndeleteObstacle obstacle)
+    {
+        // Every job leaves several deleted records, which would bury the other reports.
+        if (obstacle != UndeleteObstacle.BelongsToQueue)
+        {
+            session.Notify($"not restored: {KeyText.Show(key)}: {Describe(obstacle)}");
+        }
     }
 
     private static string Describe(UndeleteObstacle obstacle) => obstacle switch

@@ -1,3 +1,5 @@
+using OrleansStore.Contract.Jobs;
+
 namespace OrleansStore.Client.Deletions;
 
 /// <summary>One call of <c>UndeletePrefixAsync</c>. It continues on the caller's scheduler, where the callbacks of the options run.</summary>
@@ -56,6 +58,12 @@ internal sealed class UndeleteRun(IStore store, UndeleteOptions options)
         await foreach (var item in store.ScanAsync(scan, cancellationToken).ConfigureAwait(true))
         {
             _lastKey = item.Key;
+            if (QueueKeys.NameOf(item.Key) is not null)
+            {
+                Count(item.Key, UndeleteObstacle.BelongsToQueue);
+                continue;
+            }
+
             _found.Enqueue(item);
             _foundBytes += ItemOverheadBytes + item.Key.Bytes.Length + item.Value.Length;
             if (_foundBytes >= ReadAheadBytes)
@@ -100,6 +108,7 @@ internal sealed class UndeleteRun(IStore store, UndeleteOptions options)
         {
             UndeleteObstacle.Replaced => _outcome with { Replaced = _outcome.Replaced + 1 },
             UndeleteObstacle.Expired or UndeleteObstacle.LeaseEnded => _outcome with { Ended = _outcome.Ended + 1 },
+            UndeleteObstacle.BelongsToQueue => _outcome with { QueueRecords = _outcome.QueueRecords + 1 },
             _ => _outcome with { Refused = _outcome.Refused + 1 },
         };
         options.OnNotRestored?.Invoke(key, reason);
