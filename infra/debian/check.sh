@@ -2,7 +2,7 @@
 # Boots a throwaway copy of a Debian root with systemd-nspawn, and there installs, runs, upgrades, removes and purges the package.
 #
 #   infra/release.sh artifacts/release
-#   debootstrap --variant=minbase --include=systemd,dbus,libssl3,libstdc++6,curl bookworm /var/tmp/bookworm
+#   debootstrap --variant=minbase --include=systemd,dbus,libssl3,libstdc++6,tzdata,curl bookworm /var/tmp/bookworm
 #   infra/debian/check.sh artifacts/release /var/tmp/bookworm
 #
 # It needs root, and Debian's debootstrap and systemd-container. The container has no network but loopback.
