@@ -18,6 +18,7 @@ using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Locks;
 using OrleansStore.Cli.Mirror;
 using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Queues;
 using OrleansStore.Cli.Records;
 using OrleansStore.Cli.Services;
 using OrleansStore.Cli.Sessions;
@@ -125,6 +126,7 @@ internal static class CliApplication
             new ExplainCommands(runner),
             new IndexCommands(runner),
             new QueryCommand(runner),
+            new QueueCommands(runner),
             new FileCommands(runner),
             new LockCommand(runner),
             new LocksCommand(runner),

@@ -20,6 +20,13 @@ internal static class ChoiceOf<T>
         return option;
     }
 
+    public static Option<T?> OptionalOption(string name, string description)
+    {
+        var option = new Option<T?>(name) { Description = description, HelpName = Words, CustomParser = Parser(name) };
+        Complete(option.CompletionSources);
+        return option;
+    }
+
     public static Argument<T> Argument(string name, string description)
     {
         var argument = new Argument<T>(name) { Description = description, HelpName = Words, CustomParser = result => Parser(name)(result) ?? default };

@@ -45,10 +45,9 @@ internal sealed class PrefixDeletionOptions
         }
 
         var (isDryRun, expected) = (arguments.GetValue(_dryRun), arguments.GetValue(_expect));
-        var deletion = new ServerDeletion(session.Store, prefix, session.PageTimeout);
         if (isDryRun || (session.Host.IsInputTerminal && !arguments.GetValue(_yes)))
         {
-            var count = await deletion.CountAsync(cancellationToken);
+            var count = await new ServerDeletion(session.Store, prefix, session.PageTimeout).CountAsync(cancellationToken);
             if (expected is { } wanted && wanted != count)
             {
                 return Refuse(session, prefix, count, wanted);
@@ -65,6 +64,13 @@ internal sealed class PrefixDeletionOptions
             }
         }
 
+        return await DeleteAsync(session, prefix, expected, cancellationToken);
+    }
+
+    /// <summary>Removes the records without asking, unless their number differs from an expected one, and reports the result.</summary>
+    public static async Task<ExitCode> DeleteAsync(CliSession session, byte[] prefix, int? expected, CancellationToken cancellationToken)
+    {
+        var deletion = new ServerDeletion(session.Store, prefix, session.PageTimeout);
         try
         {
             var running = deletion.RunAsync(expected, cancellationToken);
