@@ -572,3 +572,56 @@ tests:
             exp_annotations:
               summary: "The work on an index in the keyspace shop is not making progress."
               runbook: infra/docs/operate/runbook.md#orleansstoreindexstalled
+
+  # Another silo takes over the counting while the alerts are pending.
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_queues_oldest_age_seconds{datacenter="dc1",keyspace="shop",queue="mails"}', values: 0x9 0+60x13 stale}
+      - {series: 'orleansstore_queues_oldest_age_seconds{datacenter="dc2",keyspace="shop",queue="mails"}', values: _x23 780+60x20}
+      - {series: 'orleansstore_queues_oldest_age_seconds{datacenter="dc1",keyspace="shop",queue="busy"}', values: 30x40}
+      - {series: 'orleansstore_queues_schedule_delay_seconds{datacenter="dc1",keyspace="shop",queue="mails"}', values: 0x9 0+60x8 stale}
+      - {series: 'orleansstore_queues_schedule_delay_seconds{datacenter="dc2",keyspace="shop",queue="mails"}', values: _x18 480+60x20}
+    alert_rule_test:
+      - {alertname: OrleansStoreJobsLate, eval_time: 24m}
+      - {alertname: OrleansStoreScheduleLate, eval_time: 19m}
+      - alertname: OrleansStoreJobsLate
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {keyspace: shop, queue: mails, severity: warning}
+            exp_annotations:
+              summary: "A job of the queue mails in the keyspace shop has been due for more than 10 minutes."
+              runbook: infra/docs/operate/runbook.md#orleansstorejobslate
+      - alertname: OrleansStoreScheduleLate
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {keyspace: shop, queue: mails, severity: warning}
+            exp_annotations:
+              summary: "A schedule of the queue mails in the keyspace shop is more than 5 minutes late."
+              runbook: infra/docs/operate/runbook.md#orleansstoreschedulelate
+
+  # Old dead jobs and a failover are no news. A job that dies after an operator has emptied the queue is, and so is the first count of a queue.
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_queues_jobs{datacenter="dc1",keyspace="shop",queue="mails",state="dead"}', values: 5x79 stale}
+      - {series: 'orleansstore_queues_jobs{datacenter="dc2",keyspace="shop",queue="mails",state="dead"}', values: _x82 5x9 0x9 1x130}
+      - {series: 'orleansstore_queues_jobs{datacenter="dc2",keyspace="shop",queue="mails",state="due"}', values: _x82 0+1x150}
+      - {series: 'orleansstore_queues_jobs{datacenter="dc2",keyspace="shop",queue="new",state="dead"}', values: _x170 2x70}
+    alert_rule_test:
+      - {alertname: OrleansStoreJobsDead, eval_time: 85m}
+      - {alertname: OrleansStoreJobsDead, eval_time: 100m}
+      - alertname: OrleansStoreJobsDead
+        eval_time: 105m
+        exp_alerts:
+          - exp_labels: {keyspace: shop, queue: mails, severity: warning}
+            exp_annotations:
+              summary: "Jobs of the queue mails in the keyspace shop have died within the last hour."
+              runbook: infra/docs/operate/runbook.md#orleansstorejobsdead
+      - {alertname: OrleansStoreJobsDead, eval_time: 165m}
+      - alertname: OrleansStoreJobsDead
+        eval_time: 175m
+        exp_alerts:
+          - exp_labels: {keyspace: shop, queue: new, severity: warning}
+            exp_annotations:
+              summary: "Jobs of the queue new in the keyspace shop have died within the last hour."
+              runbook: infra/docs/operate/runbook.md#orleansstorejobsdead
+      - {alertname: OrleansStoreJobsDead, eval_time: 235m}

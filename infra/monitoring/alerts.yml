@@ -256,6 +256,35 @@ groups:
           summary: "The work on an index in the keyspace {{ $labels.keyspace }} is not making progress."
           runbook: infra/docs/operate/runbook.md#orleansstoreindexstalled
 
+      # The silo that counts the queues changes with a failover, so these rules take the maximum over all silos.
+      - alert: OrleansStoreJobsLate
+        expr: max by (keyspace, queue) (orleansstore_queues_oldest_age_seconds) > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A job of the queue {{ $labels.queue }} in the keyspace {{ $labels.keyspace }} has been due for more than 10 minutes."
+          runbook: infra/docs/operate/runbook.md#orleansstorejobslate
+
+      # The second part is for a new queue, whose jobs can die before its first count.
+      - alert: OrleansStoreJobsDead
+        expr: |
+          max by (keyspace, queue) (orleansstore_queues_jobs{state="dead"})
+          > min_over_time(max by (keyspace, queue) (orleansstore_queues_jobs{state="dead"})[1h:1m])
+          or max by (keyspace, queue) (orleansstore_queues_jobs{state="dead"}) > 0
+          unless max by (keyspace, queue) (last_over_time(orleansstore_queues_jobs{state="dead"}[1d] offset 1h))
+        labels: {severity: warning}
+        annotations:
+          summary: "Jobs of the queue {{ $labels.queue }} in the keyspace {{ $labels.keyspace }} have died within the last hour."
+          runbook: infra/docs/operate/runbook.md#orleansstorejobsdead
+
+      - alert: OrleansStoreScheduleLate
+        expr: max by (keyspace, queue) (orleansstore_queues_schedule_delay_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A schedule of the queue {{ $labels.queue }} in the keyspace {{ $labels.keyspace }} is more than 5 minutes late."
+          runbook: infra/docs/operate/runbook.md#orleansstoreschedulelate
+
       - alert: OrleansStoreFilesDegraded
         expr: orleansstore_datacenter_reasons{code="files-degraded"} > 0
         for: 15m

@@ -63,6 +63,7 @@ public sealed partial class MonitoringTests
     {
         using var folder = new TestFolder();
         await using var cluster = await engine.StartAsync(_ => $"--buckets 4 --backup-target main=file:{folder.Child("backups")}");
+        Assert.Equal(HttpStatusCode.OK, (await cluster.Clients[0].SendAsync("POST", "/v1/queues/mails/jobs", """{"value":1}""")).Status);
         var port = FreePorts.Take(2);
         var (prometheusAddress, alertmanagerAddress) = ($"127.0.0.1:{port}", $"127.0.0.1:{port + 1}");
         Configure(folder, cluster, alertmanagerAddress);
@@ -85,6 +86,7 @@ public sealed partial class MonitoringTests
         }
 
         await ShowsAsync(prometheus, ("Processes down", "0"), ("Ready", "dc1=1 dc2=1 dc3=1"), ("Unreachable peers", "0"), ("Backups fail", "main=0"));
+        await ShowsAsync(prometheus, ("Jobs", "default=mails=dead=0 default=mails=delayed=0 default=mails=due=1 default=mails=running=0"));
 
         await cluster[2].KillAsync();
 
