@@ -6,6 +6,7 @@ import { collectionsPage } from '../data/collections.js';
 import { filesPage } from '../data/files.js';
 import { keysPage } from '../data/keys.js';
 import { locksPage } from '../data/locks.js';
+import { queuesPage } from '../data/queues.js';
 import { servicesPage } from '../data/services.js';
 import { watchPage } from '../data/watch.js';
 import { overviewPage } from '../overview/overview.js';
@@ -16,6 +17,7 @@ export const pages = [
   { id: 'keys', title: 'Keys', icon: 'key', shortcut: 'k', show: keysPage, hasKeyspace: true, group: 'Data' },
   { id: 'files', title: 'Files', icon: 'file', shortcut: 'f', show: filesPage, hasKeyspace: true },
   { id: 'collections', title: 'Collections', icon: 'collection', shortcut: 'c', show: collectionsPage, hasKeyspace: true },
+  { id: 'queues', title: 'Queues', icon: 'queue', shortcut: 'q', show: queuesPage, hasKeyspace: true },
   { id: 'watch', title: 'Watch', icon: 'watch', shortcut: 'w', show: watchPage, hasKeyspace: true },
   { id: 'locks', title: 'Locks and leases', icon: 'lock', shortcut: 'l', show: locksPage, hasKeyspace: true },
   { id: 'services', title: 'Services', icon: 'service', shortcut: 'v', show: servicesPage },

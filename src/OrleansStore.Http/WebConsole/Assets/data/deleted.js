@@ -1,10 +1,11 @@
-// Undoes deletions of records and files.
+// Undoes deletions of records and files. It leaves out the records of queues, because a completed job would run again.
 import { bringBack, listDeletedFiles } from '../api/files.js';
 import { listDeleted, restoreVersion } from '../api/history.js';
+import { belongsToQueue } from '../api/queues.js';
 import { h } from '../ui/dom.js';
 import { bytes } from '../ui/format.js';
 import { notice, toast } from '../ui/notices.js';
-import { button, code, heading, hrefOf, pagedTable, rowButton } from '../ui/widgets.js';
+import { button, code, heading, hrefOf, muted, pagedTable, rowButton } from '../ui/widgets.js';
 import { breadcrumbs, permittedPrefixes, scopeForm, scopeOf } from './scope.js';
 import { excerpt } from './values.js';
 
@@ -17,7 +18,8 @@ async function undelete(keyspace, record, done) {
 
 /** Reports a deletion, and offers to undo it. */
 export const undoNotice = (keyspace, record, done) =>
-  notice('good', 'Deleted ', code(record.name), '. ', button('Undo', () => undelete(keyspace, record, done), { kind: 'small' }));
+  notice('good', 'Deleted ', code(record.name), '. ',
+    !belongsToQueue(record.name) && button('Undo', () => undelete(keyspace, record, done), { kind: 'small' }));
 
 const KINDS = {
   keys: {
@@ -49,7 +51,9 @@ export function deletedPage(page, context) {
   const columns = [
     ...kind.columns(keyspace),
     ['Size', entry => bytes(entry.size), 'number'],
-    ['', entry => rowButton('Undelete', entry.name, () => kind.undelete(keyspace, entry, entries.refresh)), 'buttons'],
+    ['', entry => (page === 'keys' && belongsToQueue(entry.name)
+      ? muted('part of a queue')
+      : rowButton('Undelete', entry.name, () => kind.undelete(keyspace, entry, entries.refresh))), 'buttons'],
   ];
   const entries = pagedTable(columns, next => kind.list(keyspace, prefix, next, context.signal), `The history has no deleted ${kind.noun} with this prefix.`);
   return [

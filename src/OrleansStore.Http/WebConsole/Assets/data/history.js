@@ -1,6 +1,7 @@
 // Shows the versions of one record. A watch replays them from the start of the history, and then adds new ones.
 import { restoreVersion } from '../api/history.js';
 import { normalize } from '../api/names.js';
+import { belongsToQueue } from '../api/queues.js';
 import { flagsOf, versionOf } from '../api/records.js';
 import { followWatch } from '../api/watches.js';
 import { confirm, inform } from '../ui/dialogs.js';
@@ -54,7 +55,7 @@ function restore(keyspace, name, version, latest) {
 function drawVersions(keyspace, name, versions) {
   const [latest] = versions;
   const buttonsOf = version => exists(version) && [
-    version !== latest && rowButton('Restore', `revision ${version.revision}`, () => restore(keyspace, name, version, latest)),
+    version !== latest && !belongsToQueue(name) && rowButton('Restore', `revision ${version.revision}`, () => restore(keyspace, name, version, latest)),
     rowButton('Show', `revision ${version.revision}`, () => show(name, version)),
   ];
   const columns = [
