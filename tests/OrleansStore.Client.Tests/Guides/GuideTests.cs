@@ -21,6 +21,10 @@ public sealed class GuideTests(GuideStore store) : IClassFixture<GuideStore>
         await shell.CheckAsync(await ReadAsync(page));
     }
 
+    [ShellTheory("python3", "node", "tsc"), Trait("Category", "Slow")]
+    [InlineData("infra/docs/guides/queue-workers.md")]
+    public Task ExamplesOfWorkers_PrintWhatThePageSays(string page) => Examples_PrintWhatThePageSays_OnASharedStore(page);
+
     // These pages start their own servers, show figures of the whole store, or use the keys of another page.
     [ShellTheory, Trait("Category", "Slow")]
     [InlineData("infra/docs/start/getting-started.md")]
