@@ -20,7 +20,7 @@ const STATES = {
 };
 
 const ACTIONS = {
-  retry: { verb: 'Retry', done: 'Retried', effect: 'A retried job is due at once.' },
+  retry: { verb: 'Retry', done: 'Retried', kind: '', effect: 'A retried job is due at once.' },
   cancel: { verb: 'Cancel', done: 'Cancelled', kind: 'danger', effect: 'A cancelled job is deleted, and cannot be brought back.' },
 };
 
@@ -91,11 +91,12 @@ function jobsCard(keyspace, name, state, signal, refreshCounts) {
   }
 
   const allButtons = h('div.actions');
+  const buttonForAll = action => button(`${ACTIONS[action].verb} all`, () => change(action), { kind: `small.${ACTIONS[action].kind}` });
   const pages = jobPages(keyspace, name, state, signal);
   const load = async cursor => {
     const page = await pages(cursor);
     const hasJobs = cursor || page.next || page.entries.length > 0;
-    update(allButtons, hasJobs && actions.map(action => button(`${ACTIONS[action].verb} all`, () => change(action), { kind: 'small' })));
+    update(allButtons, hasJobs && actions.map(buttonForAll));
     return page;
   };
   const jobs = pagedTable([
@@ -111,7 +112,7 @@ function jobsCard(keyspace, name, state, signal, refreshCounts) {
         .map(action => rowButton(ACTIONS[action].verb, idOf(job), () => change(action, job), ACTIONS[action].kind)),
     ], 'buttons'],
   ], load, `No job is ${state}.`);
-  return card('Jobs', [h('nav.actions', { 'aria-label': 'States' }, links), allButtons], jobs.element);
+  return card('Jobs', null, h('header', {}, h('nav.actions', { 'aria-label': 'States' }, links), allButtons), jobs.element);
 }
 
 const schedulesCard = (keyspace, name, signal) => card('Schedules', muted('They add jobs only while a worker claims from the queue.'), pagedTable([
@@ -126,7 +127,7 @@ function queuePage({ parameters, signal, reload }) {
   const counts = region(() => countJobs(keyspace, name, signal).then(answer => facts(FIGURES.map(([title, show]) => [title, show(answer)]))), signal);
   return [
     heading(label(name), h('a', { href: hrefOf('queues', { keyspace }) }, `Queues of ${keyspace}`), button('Refresh', reload)),
-    card('Counts', null, keepFresh(counts, signal).element),
+    card('Counts', null, h('div.form', {}, keepFresh(counts, signal).element)),
     jobsCard(keyspace, name, Object.hasOwn(STATES, parameters.state) ? parameters.state : 'due', signal, counts.refresh),
     schedulesCard(keyspace, name, signal),
   ];
