@@ -94,4 +94,7 @@ public enum VerifiedProperty
 
     /// <summary>Indexes agree with their documents, no unique value has two holders, and a query sees every acknowledged write.</summary>
     Indexes = 29,
+
+    /// <summary>No job is lost or doubled, its completion commits at most once, and each time of a schedule adds at most one job.</summary>
+    Jobs = 30,
 }

@@ -4,7 +4,7 @@ using System.Threading.Channels;
 
 namespace OrleansStore.Layers.Benchmarks;
 
-/// <summary>Measures round trips, rates and claims.</summary>
+/// <summary>Measures round trips and rates.</summary>
 internal sealed class Loads(IStore store)
 {
     private const int Callers = 64;
@@ -84,27 +84,6 @@ internal sealed class Loads(IStore store)
                 }
             }));
             return count / Stopwatch.GetElapsedTime(start).TotalSeconds;
-        }
-    }
-
-    public async Task CountClaimsAsync(int jobs)
-    {
-        var (queue, claims, done) = (store.Queue<int>(_run), 0, new SemaphoreSlim(0));
-        using var counter = Listen("orleansstore.queue.claims", () => Interlocked.Increment(ref claims));
-        using var completions = Listen("orleansstore.queue.attempts", () => done.Release());
-        await Parallel.ForAsync(0, jobs, new ParallelOptions { MaxDegreeOfParallelism = 200 }, async (i, end) => await queue.EnqueueAsync(i, end));
-        using var stop = new CancellationTokenSource();
-        var workers = Enumerable.Range(0, 8).Select(_ => queue.ProcessAsync((_, _) => Task.CompletedTask, new() { Concurrency = 8 }, stop.Token)).ToList();
-        await PrintAsync("a backlog when the workers start", jobs, Task.CompletedTask);
-        await PrintAsync("one job at a time", 30, MedianAsync(30, i => queue.EnqueueAsync(i).AsTask(), prepare: () => Task.Delay(50)));
-        await stop.CancelAsync();
-        await Task.WhenAll(workers);
-
-        async Task PrintAsync(string name, int count, Task enqueuing)
-        {
-            await Task.WhenAll(Enumerable.Range(0, count).Select(_ => done.WaitAsync()).Append(enqueuing));
-            await Task.Delay(TimeSpan.FromSeconds(1));
-            Console.WriteLine($"{name}: {(double)Interlocked.Exchange(ref claims, 0) / count:F2} claims for each job");
         }
     }
 

@@ -16,7 +16,6 @@ await (args[0] switch
 {
     "trips" => new Loads(store).MeasureRoundTripsAsync(TimeSpan.FromMilliseconds(number)),
     "rates" => new Loads(store).MeasureRatesAsync(TimeSpan.FromSeconds(number)),
-    "claims" => new Loads(store).CountClaimsAsync(number),
     "fill" => new Sizes(store, number).FillAsync(),
     "build" => new Sizes(store, number).BuildAsync(),
     "page" => new Sizes(store, number).MeasurePageAsync(),

@@ -38,7 +38,7 @@ internal sealed class Sizes(IStore store, int count)
         Console.WriteLine($"page of 20: {page.TotalMilliseconds:F2} ms");
     }
 
-    /// <summary>Leaves the deleted keys of as many jobs in batches, which is much faster than running them.</summary>
+    /// <summary>Leaves the deleted keys of as many jobs in batches, which is much faster than running them, and adds as many delayed ones.</summary>
     public async Task MeasureClaimAsync()
     {
         await Parallel.ForAsync(0, count / Batch, Writers, async (batch, _) =>
@@ -50,6 +50,9 @@ internal sealed class Sizes(IStore store, int count)
             }
         });
         var (queue, started) = (store.Queue<int>("jobs"), new SemaphoreSlim(0));
+        await Parallel.ForAsync(0, count / Batch, Writers, (_, end) => queue.EnqueueManyAsync(new int[Batch], TimeSpan.FromDays(1), end));
+        var counting = await Loads.MedianAsync(6, _ => queue.GetStatisticsAsync().AsTask());
+        Console.WriteLine($"count of the delayed jobs: {counting.TotalMilliseconds:F2} ms");
         var cold = await Loads.MedianAsync(30, _ => queue.ProcessDueAsync((_, _) => Task.CompletedTask), prepare: () => queue.EnqueueAsync(1).AsTask());
         using var stop = new CancellationTokenSource();
         var worker = queue.ProcessAsync((_, _) => Task.FromResult(started.Release()), stop.Token);

@@ -47,6 +47,10 @@ internal static class RareStates
         "document Applied", "document DuplicateValue", "document sent twice", "unique values swapped", "absent value inserted", "write found by a query",
         "query of several pages", "index Building", "index Dropped", "indexes audited", "indexes restored from a backup",
 
+        // Jobs.
+        "job sent twice", "job merged by its id", "job run alone", "schedule fired", "late completion refused", "dead jobs retried", "running job cancelled",
+        "jobs audited",
+
         // The operator. A new administrative request is missing here until a workload issues it.
         .. ListAdministrativeRequests().Select(OperatorConsole.StateOf),
         .. Enum.GetValues<SiloChangeKind>().Select(kind => $"silo {kind}"),

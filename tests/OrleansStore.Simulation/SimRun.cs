@@ -5,6 +5,7 @@ using OrleansStore.Simulation.Workloads.Backups;
 using OrleansStore.Simulation.Workloads.Files;
 using OrleansStore.Simulation.Workloads.Http;
 using OrleansStore.Simulation.Workloads.Indexes;
+using OrleansStore.Simulation.Workloads.Jobs;
 using OrleansStore.Simulation.Workloads.Operator;
 using OrleansStore.Verification;
 using OrleansStore.Verification.Reports;
@@ -73,6 +74,7 @@ internal sealed class SimRun : IDisposable
             .. For(SimFeatures.Bulk, () => new SimBulk(cluster)),
             .. Many(faults.Uses(SimFeatures.Bulk) && faults.Seed % 2 == 0 ? 1 : 0, _ => new SimFlood(cluster)),
             .. For(SimFeatures.Indexes, () => new SimIndexes(cluster)),
+            .. For(SimFeatures.Jobs, () => new SimJobs(cluster)),
             .. For(SimFeatures.Splits, () => new SimSplits(cluster)),
             .. For(SimFeatures.Policies, () => new SimPolicies(cluster)),
             .. For(SimFeatures.LocalReads, () => new SimReadPolicy(cluster)),

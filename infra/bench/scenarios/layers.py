@@ -1,7 +1,7 @@
 """Measures the packages OrleansStore.Documents and OrleansStore.Queues, in growing keyspaces with one bucket in use and with 64.
 
-  trips  round trips and claims, with three datacenters 150 ms apart and the client beside the first
-  rates  documents and jobs per second beside plain puts, and claims, with three datacenters side by side
+  trips  round trips, with three datacenters 150 ms apart and the client beside the first
+  rates  documents and jobs per second beside plain puts, with three datacenters side by side
   sizes  the build of an index beside a writer, a page and a claim, for each number of documents and jobs, with one datacenter
 """
 import argparse, contextlib, pathlib, sys, tempfile
@@ -47,5 +47,5 @@ def main() -> None:
                 for count in options.counts:
                     measure_sizes(client, buckets, count)
                 continue
-            for mode, number in [(options.measure, ROUND_TRIP_MS if offset else options.seconds), ("claims", 2000)]:
-                print(run(client[0], mode, client[1], f"k{buckets}", str(buckets), str(number)), flush=True)
+            number = ROUND_TRIP_MS if offset else options.seconds
+            print(run(client[0], options.measure, client[1], f"k{buckets}", str(buckets), str(number)), flush=True)

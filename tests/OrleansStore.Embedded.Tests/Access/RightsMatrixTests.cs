@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Security.Claims;
+using System.Text.Json;
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Embedded.Tests.Indexes;
 using OrleansStore.Indexes;
@@ -8,6 +10,7 @@ using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Requests.Collections;
+using OrleansStore.Service.Requests.Jobs;
 using OrleansStore.Service.Silos;
 using OrleansStore.Service.Status;
 
@@ -35,6 +38,9 @@ public sealed class RightsMatrixTests : IDisposable
     {
         (Read, "Get GetMany ScanPage ReadRange WaitForChange"),
         (Read, "Collection ListCollections QueryIndex Lookup VerifyIndex"),
+        (Read, "ReadQueue"),
+        (Write, "Enqueue Claim Attempt SteerJobs Schedule"),
+        (Users, "ListQueues"),
         (Write, "Commit Ordered DeletePrefix"),
         ("writer locker owner admin", "GetOutcome"),
         (Lock, "AcquireLock KeepLock GetLock ReleaseLock ListLocks"),
@@ -64,7 +70,18 @@ public sealed class RightsMatrixTests : IDisposable
         new KeyspaceWish("missing") { MustExist = true }, new DatacenterChange(DatacenterChangeKind.Drain, "dc9"), ImmutableArray<string>.Empty,
         new CredentialSpec("unused"), new LocalLease(TimeSpan.FromSeconds(30)), new OrderedTransaction([OrderedStep.Put(Key, default)]),
         new CollectionChange(), new IndexQuery("email"), new IndexScan(IndexScanKind.Documents, Key.Bytes, 1, new IndexValues(People.Schema.Declare[0])),
+        new QueueQuery(),
     ];
+
+    private static readonly Dictionary<Type, QueueCall> QueueCalls = new QueueCall[]
+    {
+        new(QueueAction.Count, Key.GetText(), new QueueQuery()),
+        new(QueueAction.Enqueue, Key.GetText(), new EnqueueBody(JsonSerializer.SerializeToElement(1))),
+        new(QueueAction.Claim, Key.GetText(), new ClaimBody()),
+        new(QueueAction.Complete, Key.GetText(), new ReceiptBody(Key)),
+        new(QueueAction.Cancel, Key.GetText(), new SelectionBody(State: "dead")),
+        new(QueueAction.DeleteSchedule, Key.GetText(), new QueueQuery(), "a"),
+    }.ToDictionary(static call => QueueRequests.Of(call).GetType());
 
     private readonly GuardedStore _store = new();
     private readonly Dictionary<string, ClaimsPrincipal> _callers = [];
@@ -171,6 +188,7 @@ public sealed class RightsMatrixTests : IDisposable
         : ResultTypeOf(type.BaseType);
 
     private static object? ArgumentFor(ParameterInfo parameter) => parameter.Name == "position" ? ReadOnlyMemory<byte>.Empty
+        : parameter.ParameterType == typeof(QueueCall) ? QueueCalls[parameter.Member.DeclaringType!]
         : parameter.Member.DeclaringType!.Namespace == typeof(CollectionRequest).Namespace && parameter.Name is "name" or "prefix" ? Key.GetText()
         : Array.Find(Arguments, parameter.ParameterType.IsInstanceOfType)
             ?? (Nullable.GetUnderlyingType(parameter.ParameterType) is not null ? null : throw new InvalidOperationException($"Add a value for {parameter}."));

@@ -32,6 +32,7 @@ public sealed class CostTableTests(ITestOutputHelper output)
         ["Records"] = RecordCosts.Records,
         ["Transactions"] = RecordCosts.Transactions,
         ["Documents"] = DocumentCosts.Documents,
+        ["Jobs"] = JobCosts.Jobs,
         ["Locks and leases"] = CoordinationCosts.Locks,
         ["Services"] = CoordinationCosts.Services,
         ["Files"] = FileCosts.Files,

@@ -36,6 +36,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["ScanAsync"] = Readers,
         ["CountRecords"] = Readers,
         ["ChangeCollection"] = Readers,
+        ["CallQueue"] = Readers,
         ["ListCollections"] = Readers,
         ["QueryIndex"] = Readers,
         ["VerifyIndex"] = Readers,

@@ -8,7 +8,7 @@ namespace OrleansStore.Layers.Tests.Jobs;
 [Trait("Category", "Quick")]
 public sealed class QueueRouteTests(LayerStore fixture) : IClassFixture<LayerStore>, IDisposable
 {
-    private readonly HttpClient _http = new() { BaseAddress = fixture.Server.Address, DefaultRequestHeaders = { { "OrleansStore-Timeout", "30s" } } };
+    private readonly HttpClient _http = new() { BaseAddress = fixture.Server.Address, DefaultRequestHeaders = { { "OrleansStore-Timeout", "30000" } } };
     private readonly string _name = $"{Guid.NewGuid():N}";
 
     public void Dispose() => _http.Dispose();

@@ -103,7 +103,7 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
         await shop.Queue<int>("jobs").EnqueueAsync(1);
         await Until.TrueAsync("the first job is done", async () => await shop.GetTextAsync("sum") == "1");
 
-        await own.Client.DeleteKeyspaceAsync("shop", force: true);
+        await own.Client.AbandonKeyspaceAsync("shop");
         await Until.TrueAsync("the worker has noticed", () => !logger.Messages.IsEmpty);
         await Until.TrueAsync("the name is free", async () => await Record.ExceptionAsync(async () => await own.Client.CreateKeyspaceAsync("shop")) is null);
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Security.Claims;
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Indexes;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Pipeline;
@@ -33,6 +34,7 @@ public sealed class PipelineTests
         new SiloChange("dc9", SiloChangeKind.Drain, IsDryRun: false),
         new LocalLease(TimeSpan.FromSeconds(30)), new CollectionChange(), new IndexQuery("email"),
         new IndexScan(IndexScanKind.Documents, Key.Bytes, 1, new IndexValues(new("email", [new(["email"], ValueKind.Text)], true, false))),
+        new QueueCall(QueueAction.Claim, "mails", new ClaimBody()), new QueueQuery(),
     ];
 
     public static TheoryData<string> RequestTypes => [.. typeof(StoreRouter).Assembly.GetTypes()

@@ -44,6 +44,12 @@ internal static class DataKinds
                     .AsArray().SingleOrDefault()?["document"]!.ToJsonString(),
             Delete = (caller, item) => caller.AppAsync("DELETE", $"kv/{item.Name}/@doc/1"),
         },
+        new("job")
+        {
+            Write = (caller, item) => caller.AppAsync("POST", $"queues/{item.Name}/jobs", new { value = item.Content }),
+            Read = async (caller, item) => (await caller.AppAsync("GET", $"queues/{item.Name}/jobs")).Json["items"]!.AsArray().SingleOrDefault()?.ToJsonString(),
+            Delete = (caller, item) => caller.AppAsync("POST", $"queues/{item.Name}/cancel", new { state = "waiting" }),
+        },
         new("lock", "NamespaceId.System", "LockToken.Tag", "LockCheckpoint.Tag")
         {
             Write = async (caller, item) => item.Id = (await caller.AppAsync("POST", $"locks/{item.Name}", new { ttl = "1h" }))["lock"],

@@ -11,6 +11,7 @@ public sealed class MatrixTests
         record          x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
         transaction     x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
         document        x        x       x        x      F           x    x       x     x        x      x       x     x       x       x
+        job             x        x       x        x      F           J    x       x     x        x      x       x     x       x       x
         lock            x        x       H        C      F           L    x       x     x        x      x       x     x       x       x
         lease           N        N       H        C      F           L    x       x     x        x      x       x     x       x       x
         leased-record   x        x       x        x      F           L    x       x     x        x      x       x     x       x       x
@@ -37,6 +38,7 @@ public sealed class MatrixTests
         ["D"] = "Users are in the keyspace default, whose placement is fixed and whose limits do not apply to them.",
         ["F"] = "It has no bytes of files.",
         ["H"] = "It belongs to a holder that the restored store does not know.",
+        ["J"] = "A job stays until it has run.",
         ["K"] = "An old version is kept until it is deleted by its id.",
         ["L"] = "It has its own lifetime: that of a lock, a lease, an upload or the history.",
         ["M"] = "A bucket outlives its objects.",

@@ -24,7 +24,7 @@ internal static class FeatureDraw
         // Its restarts run beside the basic clients only.
         (Upgrades, SimFeatures.Files | SimFeatures.Backup | Encryption | Access | SimFeatures.Http | Policies | Tenants | Abandonment
             | Splits | LocalReads | Locks | Leases | Transactions | Sessions | Bulk | Silos | SimFeatures.Datacenters | Maintenance | SmallDisks
-            | SimFeatures.Indexes),
+            | SimFeatures.Indexes | SimFeatures.Jobs),
 
         // The checks of these features rely on leases, and on clocks that are less than a minute apart.
         (WrongClocks, SimFeatures.Files | SimFeatures.Backup | Access | SimFeatures.Http | Bulk),
@@ -44,7 +44,7 @@ internal static class FeatureDraw
     public static SimFeatures Draw(SplitMix64 random, ulong seed, bool isLong)
     {
         var drawn = None;
-        foreach (var feature in All.Where(static each => each != SimFeatures.Indexes).OrderBy(_ => random.NextUInt64()).ToList())
+        foreach (var feature in All.Where(static each => each is not (SimFeatures.Indexes or SimFeatures.Jobs)).OrderBy(_ => random.NextUInt64()).ToList())
         {
             if (random.Next(100) < PercentOf(feature, isLong) && IsPermitted(drawn | feature))
             {
@@ -52,8 +52,9 @@ internal static class FeatureDraw
             }
         }
 
-        // This one takes no random number, so that the seeds that are tests of their own keep their runs.
-        return seed % 13 is 2 or 5 or 7 && IsPermitted(drawn | SimFeatures.Indexes) ? drawn | SimFeatures.Indexes : drawn;
+        // These take no random number, so that the seeds that are tests of their own keep their runs.
+        var layers = (seed % 13 is 2 or 5 or 7 ? SimFeatures.Indexes : None) | (seed % 13 is 4 or 5 or 9 ? SimFeatures.Jobs : None);
+        return IsPermitted(drawn | layers) ? drawn | layers : drawn;
     }
 
     /// <summary>Lists the pairs of features in a set.</summary>

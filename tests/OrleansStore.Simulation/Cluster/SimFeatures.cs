@@ -109,4 +109,7 @@ internal enum SimFeatures : long
 
     /// <summary>Documents contend for unique values and are queried, while indexes are added, rebuilt and dropped.</summary>
     Indexes = 1L << 39,
+
+    /// <summary>Workers in all datacenters claim, complete, fail and abandon jobs, while an operator cancels and retries some.</summary>
+    Jobs = 1L << 40,
 }
