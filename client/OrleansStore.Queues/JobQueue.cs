@@ -77,7 +77,7 @@ public sealed class JobQueue<T>
     public ValueTask<bool> CancelAsync(string id, CancellationToken cancellationToken = default) =>
         _queue.TryChangeAsync(QueueAction.Cancel, new SelectionBody(Id: LayerName.CheckId(id)), cancellationToken);
 
-    /// <summary>Deletes a job in any state. A running handler is cancelled at its next renewal, and cannot complete it. Returns false if it has moved.</summary>
+    /// <summary>Deletes a job in any state. A running handler is cancelled at its next renewal. Returns false if it has moved.</summary>
     public ValueTask<bool> CancelAsync(ListedJob<T> job, CancellationToken cancellationToken = default) =>
         _queue.TryChangeAsync(QueueAction.Cancel, new SelectionBody(KeyOf(job)), cancellationToken);
 

@@ -87,7 +87,8 @@ public sealed class QueueTransaction<T>
             // A reservation holds the key of its job, so it does not outlive a job that was deleted by hand.
             var held = await _transaction.GetAsync(reservation, cancellationToken).ConfigureAwait(false);
             var key = held is null ? null : _queue.Keys.HolderOf(held.Value.Span);
-            return use(reservation, key is not null && await _transaction.GetAsync(key.Value, cancellationToken).ConfigureAwait(false) is not null ? key : null);
+            var job = key is null ? null : await _transaction.GetAsync(key.Value, cancellationToken).ConfigureAwait(false);
+            return use(reservation, job is null ? null : key);
         }
         finally
         {

@@ -17,6 +17,7 @@ internal ref struct StrictJson
 
     /// <summary>Begins to read.</summary>
     /// <param name="json">The text; UTF-8.</param>
+    /// <param name="maxDepth">The deepest nesting that is allowed.</param>
     public StrictJson(ReadOnlySpan<byte> json, int maxDepth = DefaultDepth)
     {
         _reader = Utf8.IsValid(json)

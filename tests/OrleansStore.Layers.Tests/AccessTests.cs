@@ -32,9 +32,11 @@ public sealed class AccessTests
             // Neither the list nor its cursor shows the queues of others.
             await fixture.Administrator.Queue<string>("secret").EnqueueAsync("x");
             var list = new QueueCall(QueueAction.ListQueues, "", new QueueQuery(Limit: 1));
-            var (own, all) = (await reader.CallQueueAsync<QueuesAnswer>(list, default), await fixture.Administrator.CallQueueAsync<QueuesAnswer>(list, default));
+            var own = await reader.CallQueueAsync<QueuesAnswer>(list, default);
+            var all = await fixture.Administrator.CallQueueAsync<QueuesAnswer>(list, default);
             Assert.Equal(("jobs", null, "secret"), (Assert.Single(own.Items), own.Next, all.Next));
-            Assert.Equal(ErrorCode.Forbidden, (await Assert.ThrowsAsync<StoreException>(async () => await writer.Queue<int>("secret").GetStatisticsAsync())).Code);
+            refused = await Assert.ThrowsAsync<StoreException>(async () => await writer.Queue<int>("secret").GetStatisticsAsync());
+            Assert.Equal(ErrorCode.Forbidden, refused.Code);
         }
         finally
         {

@@ -41,7 +41,7 @@ internal sealed class Attempts(StoredQueue queue, WorkerOptions options, Func<Cl
         },
         cancellationToken);
 
-    /// <summary>Starts the jobs of a claim. If the next one must run alone, waits for the running ones; but not for long, as another worker may take it.</summary>
+    /// <summary>Starts the jobs of a claim. If the next one must run alone, waits briefly for the running ones, as another worker may take it.</summary>
     public async Task StartAsync(ClaimAnswer answer, CancellationToken cancellationToken)
     {
         (_isAlone, Started) = (answer.Alone, unchecked(Started + answer.Jobs.Count));

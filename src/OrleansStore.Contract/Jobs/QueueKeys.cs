@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -16,6 +17,8 @@ internal sealed class QueueKeys
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fffffff'Z'";
     private const int TimeLength = 24;
     private const int TokenLength = 32;
+
+    private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789abcdef"u8);
 
     /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>: the name is invalid.</exception>
     public QueueKeys(string name)
@@ -59,7 +62,7 @@ internal sealed class QueueKeys
     /// <summary>Returns the token of a job. A key without one yields the same token each time, which the job keeps from its next move on.</summary>
     public static string TokenOf(StoreKey key) =>
         key.Bytes.Span is { Length: > TokenLength + 2 } bytes && bytes[^(TokenLength + 2)..] is [(byte)'{', .. var token, (byte)'}']
-        && token.IndexOfAnyExcept("0123456789abcdef"u8) < 0
+        && token.IndexOfAnyExcept(HexDigits) < 0
             ? Encoding.ASCII.GetString(token)
             : TokenFrom(key.Bytes.Span);
 
@@ -67,7 +70,8 @@ internal sealed class QueueKeys
 
     public static bool IsIn(byte[] state, StoreKey key) => key.Bytes.Length > state.Length && key.Bytes.Span.StartsWith(state);
 
-    public static DateTimeOffset ToDate(WallTime time) => DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(time.UnixMilliseconds, WallTime.MaxUnixMilliseconds));
+    public static DateTimeOffset ToDate(WallTime time) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(time.UnixMilliseconds, WallTime.MaxUnixMilliseconds));
 
     public static WallTime ToWall(DateTimeOffset time) => new(Math.Max(0, time.ToUnixTimeMilliseconds()));
 

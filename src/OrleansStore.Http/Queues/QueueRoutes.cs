@@ -20,7 +20,8 @@ internal static class QueueRoutes
     private static readonly ApiParameter Now = new("now", "Replaces the server's clock, for tests.", Schema: "'type':'string','format':'date-time'");
 
     private static readonly ApiParameter State = new(
-        "state", "`waiting` stands for `due` and `delayed`.", Schema: "'type':'string','enum':['due','delayed','waiting','running','dead'],'default':'waiting'");
+        "state", "`waiting` stands for `due` and `delayed`.",
+        Schema: "'type':'string','enum':['due','delayed','waiting','running','dead'],'default':'waiting'");
 
     public static void Map(RouteGroup api, CancellationToken stopping)
     {

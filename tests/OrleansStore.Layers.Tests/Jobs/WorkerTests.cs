@@ -18,7 +18,8 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
     public async Task IdleWorkers_AreWokenByEachJob_AndRunItOnce()
     {
         var (queue, attempts) = (_store.Queue<int>("shared"), 0);
-        var workers = Enumerable.Range(0, 4).Select(_ => RunningWorker.Start(queue, (job, _) => CountAsync(job, Interlocked.Increment(ref attempts) > 0))).ToList();
+        var workers = Enumerable.Range(0, 4)
+            .Select(_ => RunningWorker.Start(queue, (job, _) => CountAsync(job, Interlocked.Increment(ref attempts) > 0))).ToList();
         for (var sum = 1; sum <= 5; sum++)
         {
             // The delay outlasts the wait of a claim, so only a timer of the server can wake a worker.

@@ -47,7 +47,8 @@ internal static class DataKinds
         new("job")
         {
             Write = (caller, item) => caller.AppAsync("POST", $"queues/{item.Name}/jobs", new { value = item.Content }),
-            Read = async (caller, item) => (await caller.AppAsync("GET", $"queues/{item.Name}/jobs")).Json["items"]!.AsArray().SingleOrDefault()?.ToJsonString(),
+            Read = async (caller, item) =>
+                (await caller.AppAsync("GET", $"queues/{item.Name}/jobs")).Json["items"]!.AsArray().SingleOrDefault()?.ToJsonString(),
             Delete = (caller, item) => caller.AppAsync("POST", $"queues/{item.Name}/cancel", new { state = "waiting" }),
         },
         new("lock", "NamespaceId.System", "LockToken.Tag", "LockCheckpoint.Tag")

@@ -59,7 +59,7 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
     protected QueueSteps CreateSteps(CancellationToken cancellationToken) => new(Router.Queues, Keys, _context, cancellationToken);
 
     /// <summary>Makes a conditional change, and plans it again if its condition fails. Returns false if there is nothing to change.</summary>
-    /// <remarks>All attempts of a request with an id give their rounds the same ids. So a later attempt learns that an earlier one has made the change.</remarks>
+    /// <remarks>All attempts of a request with an id give their rounds the same ids, so a later attempt learns the outcome of an earlier one.</remarks>
     /// <param name="steps">The queue.</param>
     /// <param name="anchor">A key in a bucket that every plan changes.</param>
     /// <param name="planAsync">Returns the change, or null for none.</param>

@@ -15,7 +15,8 @@ internal sealed class ScheduleRequest(QueueCall call, RequestIdentity identity)
             return await PutAsync(steps, key, body);
         }
 
-        return await ChangeOnceAsync(steps, key, async () => await steps.ReadAsync(key) is null ? null : Transaction.Of(Operation.Delete(key), Guard.Exists(key)))
+        var deletion = Transaction.Of(Operation.Delete(key), Guard.Exists(key));
+        return await ChangeOnceAsync(steps, key, async () => await steps.ReadAsync(key) is null ? null : deletion)
             ? new SelectionAnswer(1)
             : throw new StoreException(ErrorCode.NotFound, "The queue has no such schedule.");
     }

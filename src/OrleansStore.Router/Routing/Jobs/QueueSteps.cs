@@ -4,7 +4,7 @@ using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Service.Routing.Jobs;
 
-/// <summary>The reads and writes of one request on one queue. They share its timeout, and throw a <see cref="StoreException"/> if they are not served.</summary>
+/// <summary>The reads and writes of one request on one queue. They share its timeout, and throw if they are not served.</summary>
 /// <remarks>Safe for concurrent use. A write is awaited even if the caller cancels, because its result says which jobs the caller has.</remarks>
 internal sealed class QueueSteps(KeyspaceQueues queues, QueueKeys keys, RequestContext context, CancellationToken cancellationToken)
 {
@@ -20,8 +20,9 @@ internal sealed class QueueSteps(KeyspaceQueues queues, QueueKeys keys, RequestC
     public bool IsSurvey { get; init; }
 
     /// <summary>The context of the next step.</summary>
-    public RequestContext Context =>
-        queues.Environment.Now - _started is var elapsed && elapsed < context.Timeout ? context.After(elapsed) : throw RecordFailures.Of(ReadStatus.Unavailable);
+    public RequestContext Context => queues.Environment.Now - _started is var elapsed && elapsed < context.Timeout
+        ? context.After(elapsed)
+        : throw RecordFailures.Of(ReadStatus.Unavailable);
 
     public async ValueTask<StoreRecord?> ReadAsync(StoreKey key, ReadConsistency consistency = ReadConsistency.Linearizable)
     {

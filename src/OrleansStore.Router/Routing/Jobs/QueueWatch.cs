@@ -14,6 +14,7 @@ internal sealed class QueueWatch(KeyspaceQueues queues, QueueKeys keys)
 
     // It bridges the time in which all workers are busy.
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
     private readonly JobDispatcher _dispatcher = new(keys, Capacity, isShared: true);
     private readonly CancellationTokenSource _idle = new();
@@ -84,9 +85,8 @@ internal sealed class QueueWatch(KeyspaceQueues queues, QueueKeys keys)
                 var (next, now) = (signal.Next, claim.Now ?? environment.Wall);
                 if (_hasEnded || (!_isOpen && environment.Now >= end))
                 {
-                    // This look does without the watch, so that a claim with a short wait also gets the jobs that are due.
                     _failure?.Throw();
-                    return await JobDispatcher.For(keys, claim).TryClaimAsync(createSteps(), claim, now);
+                    return await PollAsync(claim, createSteps(), now, end, cancellationToken);
                 }
 
                 var answer = _isOpen ? await _dispatcher.TryClaimAsync(createSteps(), claim, now) : null;
@@ -96,8 +96,9 @@ internal sealed class QueueWatch(KeyspaceQueues queues, QueueKeys keys)
                     return answer;
                 }
 
-                // The time of a claim that brings its own stands still.
-                var pause = _isOpen && claim.Now is null && IsFirst(place) ? _dispatcher.FindNextTime(now) - environment.Wall : left;
+                // This look may have found a time for which the first claim must set its timer. The time of a claim that brings its own stands still.
+                var isFirst = !WakeFirst(unless: place);
+                var pause = _isOpen && claim.Now is null && isFirst ? _dispatcher.FindNextTime(now) - environment.Wall : left;
                 await signal.WaitAsync(next, pause < left ? pause : left, cancellationToken);
             }
         }
@@ -113,19 +114,26 @@ internal sealed class QueueWatch(KeyspaceQueues queues, QueueKeys keys)
         }
     }
 
-    private bool IsFirst(LinkedListNode<Signal> place)
+    /// <summary>Looks at the queue without the watch. The pause keeps a worker from asking in a tight loop while no watch can be opened.</summary>
+    private async Task<ClaimAnswer?> PollAsync(ClaimBody claim, QueueSteps steps, WallTime now, MonotonicTime end, CancellationToken cancellationToken)
     {
-        lock (_line)
+        var answer = await JobDispatcher.For(keys, claim).TryClaimAsync(steps, claim, now);
+        if (answer is null && end - queues.Environment.Now is { Ticks: > 0 } left)
         {
-            return _line.First == place;
+            await Task.Delay(left < PollPause ? left : PollPause, queues.Environment.Time, cancellationToken);
         }
+
+        return answer;
     }
 
-    private void WakeFirst()
+    /// <summary>Returns false if the given place is the first.</summary>
+    private bool WakeFirst(LinkedListNode<Signal>? unless = null)
     {
         lock (_line)
         {
-            _line.First?.Value.Set();
+            var other = _line.First == unless ? null : _line.First;
+            other?.Value.Set();
+            return other is not null;
         }
     }
 

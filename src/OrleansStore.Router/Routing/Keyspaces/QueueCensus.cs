@@ -94,5 +94,6 @@ internal sealed class QueueCensus(KeyspaceDirectory directory)
 
     private static QueueFigures Add(QueueFigures left, QueueFigures right) => new(
         left.Keyspace, left.Queue, left.Due + right.Due, left.Delayed + right.Delayed, left.Running + right.Running, left.Dead + right.Dead,
-        left.OldestAge > right.OldestAge ? left.OldestAge : right.OldestAge, left.ScheduleDelay > right.ScheduleDelay ? left.ScheduleDelay : right.ScheduleDelay);
+        left.OldestAge > right.OldestAge ? left.OldestAge : right.OldestAge,
+        left.ScheduleDelay > right.ScheduleDelay ? left.ScheduleDelay : right.ScheduleDelay);
 }

@@ -105,7 +105,8 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
         }
 
         var serial = ++_serials;
-        var body = new EnqueueBody(JsonSerializer.SerializeToElement(serial), Next(4) == 0 ? World.Milliseconds(2_000) : null, Id: Next(3) == 0 ? $"i{Next(3)}" : null);
+        var body = new EnqueueBody(
+            JsonSerializer.SerializeToElement(serial), Next(4) == 0 ? World.Milliseconds(2_000) : null, Id: Next(3) == 0 ? $"i{Next(3)}" : null);
         var answers = await CallTwiceAsync<EnqueueAnswer>(QueueAction.Enqueue, body);
         Cluster.Reached("job sent twice", answers.Count(static answer => answer.Added) == 2);
         Cluster.Reached("job merged by its id", answers.Exists(static answer => !answer.Added));
@@ -140,7 +141,8 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
         foreach (var job in (answer?.Jobs ?? []).Where(static job => job.Id == Tick))
         {
             var interval = (QueueKeys.ToWall(job.EnqueuedAt) - _firstTick).Ticks / Interval.Ticks;
-            Require(_ticks.TryAdd(interval, job.Token) || _ticks[interval] == job.Token, VerifiedProperty.Jobs, $"the time {interval} of a schedule has two jobs");
+            _ticks.TryAdd(interval, job.Token);
+            Require(_ticks[interval] == job.Token, VerifiedProperty.Jobs, $"the time {interval} of a schedule has two jobs");
             Cluster.Reached("schedule fired");
         }
 
