@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using OrleansStore.Client;
 using OrleansStore.Client.Typed;
 using OrleansStore.Contract.Jobs;
 

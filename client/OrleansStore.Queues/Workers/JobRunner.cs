@@ -94,11 +94,10 @@ internal sealed class JobRunner(StoredQueue queue, WorkerOptions options, Func<C
                     return "completed";
                 }
 
-                var answer = await (isReleased
-                    ? queue.CallAsync<AttemptAnswer>(QueueAction.Release, new ReceiptBody(job.Key, queue.OwnTime), CancellationToken.None)
-                    : queue.CallAsync<AttemptAnswer>(
-                        QueueAction.Fail, new FailBody(job.Key, Describe(failure), failure is PermanentJobException, queue.OwnTime), CancellationToken.None))
-                    .ConfigureAwait(false);
+                var (action, body) = isReleased
+                    ? (QueueAction.Release, (object)new ReceiptBody(job.Key, queue.OwnTime))
+                    : (QueueAction.Fail, new FailBody(job.Key, Describe(failure), failure is PermanentJobException, queue.OwnTime));
+                var answer = await queue.CallAsync<AttemptAnswer>(action, body, CancellationToken.None).ConfigureAwait(false);
                 if (answer.State == "dead")
                 {
                     options.Logger.Buried(job.Id, queue.Keys.Name);

@@ -101,6 +101,19 @@ public sealed class BuildTests(LayerStore fixture) : IClassFixture<LayerStore>
     }
 
     [Fact]
+    public async Task SchemaOfALaterRelease_IsRefused()
+    {
+        // A store that enforces schemas refuses to take this one, and one of a lower level refuses to open it.
+        var refusal = await Assert.ThrowsAsync<StoreException>(async () =>
+        {
+            await _store.PutTextAsync("users/@schema", """{"format":99}""").ThrowIfNotApplied();
+            await _store.OpenUsersAsync();
+        });
+
+        Assert.Contains("schema", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task OwnImplementationOfAStore_IsRefused() =>
         Assert.Contains("does not support collections", (await Assert.ThrowsAsync<NotSupportedException>(new FaultyStore(_store).OpenUsersAsync)).Message);
 

@@ -127,7 +127,7 @@ public sealed class ServiceTests
         listener.Start();
         var gate = new FairGate(maxRequests: 3, maxScans: 1, TimeProvider.System, static () => default);
         Assert.All(Enumerable.Range(0, 4), _ => Assert.True(gate.EnterAsync(new("k", 0), new(), WorkKind.Read, 1, default, default).AsTask().IsCompleted));
-        using var metrics = new RouterMetrics("measured", gate, static () => Readiness.Ready, new());
+        using var metrics = new RouterMetrics("measured", gate, static () => Readiness.Ready, new(), new());
         metrics.CountRequest("write", "OutcomeUnknown", TimeSpan.FromSeconds(1));
         metrics.CountRequest("write", "Applied", TimeSpan.FromSeconds(1));
         metrics.CountRetry(OrleansStore.Service.Routing.Calls.AttemptVerdict.NotLeader);

@@ -332,5 +332,5 @@ public sealed class SessionTests
 
     private static SessionPool Pool(RouterOptions options) =>
         new(default, SessionPools.CreateAllowance(options), options, new SplitMix64(3), new RouterMetrics("dc1",
-            new(1, 1, TimeProvider.System, static () => default), static () => Readiness.Ready, new()));
+            new(1, 1, TimeProvider.System, static () => default), static () => Readiness.Ready, new(), new()));
 }
