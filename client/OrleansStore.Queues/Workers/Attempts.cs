@@ -49,7 +49,7 @@ internal sealed class Attempts(StoredQueue queue, WorkerOptions options, Func<Cl
         QueueTelemetry.CountClaims(queue.Keys.Name, answer.Jobs.Count);
         foreach (var job in answer.Jobs)
         {
-            _ = Task.Run(() => RunAsync(job), CancellationToken.None);
+            _ = RunAsync(job);
         }
 
         if (answer.Drain)
@@ -73,6 +73,8 @@ internal sealed class Attempts(StoredQueue queue, WorkerOptions options, Func<Cl
 
     private async Task RunAsync(ClaimedJob job)
     {
+        // A handler may block.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {
             await runAsync(job).ConfigureAwait(false);

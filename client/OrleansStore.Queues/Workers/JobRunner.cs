@@ -68,7 +68,7 @@ internal sealed class JobRunner(StoredQueue queue, WorkerOptions options, Func<C
     private async Task LimitAsync(Claim claim, TimeSpan limit, CancellationToken handled)
     {
         var end = Task.Delay(limit, queue.Clock, handled);
-        var running = Task.Run(() => handler(claim, claim.Cancellation), CancellationToken.None);
+        var running = RunApartAsync();
         if (await Task.WhenAny(running, end).ConfigureAwait(false) == running)
         {
             await running.ConfigureAwait(false);
@@ -78,6 +78,13 @@ internal sealed class JobRunner(StoredQueue queue, WorkerOptions options, Func<C
         claim.Cancel();
         _ = running.ContinueWith(static late => late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
         throw new TimeoutException($"The attempt exceeded its time limit of {Durations.Format(limit)}.");
+
+        // The limit must also hold for a handler that blocks.
+        async Task RunApartAsync()
+        {
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await handler(claim, claim.Cancellation).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Ends the attempt, and tries again in an outage for as long as a claim lasts. Returns the outcome for the metrics.</summary>

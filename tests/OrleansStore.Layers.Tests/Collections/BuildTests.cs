@@ -103,14 +103,11 @@ public sealed class BuildTests(LayerStore fixture) : IClassFixture<LayerStore>
     [Fact]
     public async Task SchemaOfALaterRelease_IsRefused()
     {
-        // A store that enforces schemas refuses to take this one, and one of a lower level refuses to open it.
-        var refusal = await Assert.ThrowsAsync<StoreException>(async () =>
-        {
-            await _store.PutTextAsync("users/@schema", """{"format":99}""").ThrowIfNotApplied();
-            await _store.OpenUsersAsync();
-        });
+        await _store.PutTextAsync("users/@schema", """{"format":99}""").ThrowIfNotApplied();
 
-        Assert.Contains("schema", refusal.Message, StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(_store.OpenUsersAsync);
+
+        Assert.Contains("not a schema that this release can read", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

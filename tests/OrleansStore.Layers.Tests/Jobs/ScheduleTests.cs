@@ -83,7 +83,7 @@ public sealed class ScheduleTests(LayerStore fixture) : IClassFixture<LayerStore
     [InlineData("H 7 * * *", null, "cron")]
     [InlineData("0 7 * * *", "Europe/Atlantis", "time zone")]
     [InlineData("0 7 * * *", "europe/paris", "time zone")]
-    [InlineData("0 7 * * *", "../../../etc/passwd", "time zone")]
+    [InlineData("0 7 * * *", "Europe/../UTC", "time zone")]
     [InlineData("0 7 * * *", "Europe", "time zone")]
     public async Task InvalidSchedule_IsRefusedWithItsCause(string cron, string? zone, string cause)
     {

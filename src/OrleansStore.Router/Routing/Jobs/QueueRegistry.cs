@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Text;
 using OrleansStore.Contract.Jobs;
 
@@ -16,7 +16,7 @@ internal sealed class QueueRegistry(KeyspaceQueues queues)
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan UnusedTime = TimeSpan.FromDays(1);
 
-    private readonly ConcurrentDictionary<string, MonotonicTime> _knownUntil = new(StringComparer.Ordinal);
+    private ImmutableSortedDictionary<string, MonotonicTime> _knownUntil = ImmutableSortedDictionary.Create<string, MonotonicTime>(StringComparer.Ordinal);
 
     public static byte[] Prefix { get; } = [.. "Q{queues}"u8];
 
@@ -47,17 +47,13 @@ internal sealed class QueueRegistry(KeyspaceQueues queues)
     public Task NoteAsync(string name, TimeSpan patience)
     {
         var now = queues.Environment.Now;
-        if (_knownUntil.TryGetValue(name, out var until) && now < until)
+        if (Volatile.Read(ref _knownUntil).TryGetValue(name, out var until) && now < until)
         {
             return Task.CompletedTask;
         }
 
-        if (_knownUntil.Count > 2 * MaxQueues)
-        {
-            _knownUntil.Clear();
-        }
-
-        (_knownUntil[name], WasUsed) = (now + RetryDelay, true);
+        Remember(name, RetryDelay);
+        WasUsed = true;
         return Task.WhenAny(RegisterAsync(name), Task.Delay(patience, queues.Environment.Time));
     }
 
@@ -66,13 +62,16 @@ internal sealed class QueueRegistry(KeyspaceQueues queues)
     {
         if (queues.Environment.Wall - new WallTime(BinaryPrimitives.ReadInt64BigEndian(entry.Value.Span)) > UnusedTime)
         {
-            _knownUntil.TryRemove(NameOf(entry), out _);
+            Remember(NameOf(entry), TimeSpan.Zero);
             var removal = Transaction.Of(Operation.Delete(entry.Key), JobChanges.Unchanged(entry.Key, entry));
             _ = await queues.Service.WriteAsync(removal, default, KeyspaceQueues.Background, cancellationToken);
         }
     }
 
     private static byte[] KeyOf(string name) => [.. Prefix, .. Encoding.UTF8.GetBytes(name)];
+
+    private void Remember(string name, TimeSpan time) => ImmutableInterlocked.Update(
+        ref _knownUntil, known => (known.Count < 2 * MaxQueues ? known : known.Clear()).SetItem(name, queues.Environment.Now + time));
 
     private async Task RegisterAsync(string name)
     {
@@ -84,7 +83,7 @@ internal sealed class QueueRegistry(KeyspaceQueues queues)
             var put = Transaction.Of(Operation.Put(key, time), count.Totals?.Count >= MaxQueues ? [Guard.Exists(key)] : []);
             if ((await queues.Service.WriteAsync(put, default, context, CancellationToken.None)).Result.Status == WriteStatus.Applied)
             {
-                _knownUntil[name] = queues.Environment.Now + RenewalInterval;
+                Remember(name, RenewalInterval);
             }
         }
         catch (StoreException)
