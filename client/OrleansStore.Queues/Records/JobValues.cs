@@ -29,7 +29,7 @@ internal sealed class JobValues<T>(JsonTypeInfo<T> typeInfo)
     public Operation CreateJob(StoredQueue queue, T value, string? id, TimeSpan delay)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, StoreLimits.MaxTimeToLive);
-        var (now, token) = (queue.Clock.GetUtcNow(), Guid.NewGuid().ToString("N"));
+        var (now, token) = (queue.Clock.GetUtcNow(), StoredQueue.CreateToken());
         var trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } span ? span.Id : null;
         return new JobRecord(Write(value), id ?? token, now, Attempts: 0, trace, Reserves: id is not null)
             .PutAt(queue.CreateKey(delay > TimeSpan.Zero ? now + delay : now, token));

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using OrleansStore.Client;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Contract.Jobs;
@@ -14,11 +15,14 @@ internal sealed record StoredQueue(IStore Store, QueueKeys Keys, TimeProvider Cl
 
     // It keeps the order of jobs that one process enqueues at the same reading of its clock.
     private static int _sequence;
+    private static int _jobs = RandomNumberGenerator.GetInt32(int.MaxValue);
 
     public WallTime Now => QueueKeys.ToWall(Clock.GetUtcNow());
 
     /// <summary>The time that replaces the server's; null unless the program has a clock of its own.</summary>
     public WallTime? OwnTime => Clock == TimeProvider.System ? null : Now;
+
+    public static string CreateToken() => QueueKeys.CreateToken(Interlocked.Increment(ref _jobs), RandomNumberGenerator.GetHexString(24, lowercase: true));
 
     public StoreKey CreateKey(DateTimeOffset due, string token) =>
         QueueKeys.JobAt(Keys.Waiting, due, FormattableString.Invariant($"{Interlocked.Increment(ref _sequence):x8}"), token);

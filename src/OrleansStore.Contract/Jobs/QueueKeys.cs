@@ -9,7 +9,8 @@ namespace OrleansStore.Contract.Jobs;
 
 /// <summary>The keys of a queue. This is a stored format, which infra/docs/guides/queues.md describes.</summary>
 /// <remarks>
-/// A job has the key <c>STATE/TIME-UNIQUE{TOKEN}</c>, and no key is used twice. The token is a partition key, so a job moves within one bucket.
+/// A job has the key <c>STATE/TIME-UNIQUE{GROUP}REST</c>, and no key is used twice. The last two parts are its token. The group is a partition key, so a job
+/// moves within one bucket.
 /// </remarks>
 internal sealed class QueueKeys
 {
@@ -17,6 +18,8 @@ internal sealed class QueueKeys
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fffffff'Z'";
     private const int TimeLength = 24;
     private const int TokenLength = 32;
+    private const int GroupLength = 8;
+    private const int GroupSize = 256;
 
     private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789abcdef"u8);
 
@@ -47,7 +50,7 @@ internal sealed class QueueKeys
             : null;
 
     public static StoreKey JobAt(byte[] state, DateTimeOffset time, string unique, string token) =>
-        new(NamespaceId.Default, (byte[])[.. StartAt(state, time), .. Encoding.UTF8.GetBytes($"-{unique}{{{token}}}")]);
+        new(NamespaceId.Default, (byte[])[.. StartAt(state, time), .. Encoding.UTF8.GetBytes($"-{unique}{{{token[..GroupLength]}}}{token[GroupLength..]}")]);
 
     /// <summary>Returns the bound between the jobs of a state whose times have come, and the later ones.</summary>
     public static byte[] EndOfDue(byte[] state, WallTime now) => StartAt(state, ToDate(now + TimeSpan.FromMilliseconds(1)));
@@ -60,11 +63,17 @@ internal sealed class QueueKeys
         : WallTime.Zero;
 
     /// <summary>Returns the token of a job. A key without one yields the same token each time, which the job keeps from its next move on.</summary>
-    public static string TokenOf(StoreKey key) =>
-        key.Bytes.Span is { Length: > TokenLength + 2 } bytes && bytes[^(TokenLength + 2)..] is [(byte)'{', .. var token, (byte)'}']
-        && token.IndexOfAnyExcept(HexDigits) < 0
+    public static string TokenOf(StoreKey key) => key.Bytes.Span is { Length: > TokenLength + 2 } bytes
+        && bytes[^(TokenLength + 2)..] is [(byte)'{', .. var marked] && marked[GroupLength] == '}'
+        && (byte[])[.. marked[..GroupLength], .. marked[(GroupLength + 1)..]] is var token && token.AsSpan().IndexOfAnyExcept(HexDigits) < 0
             ? Encoding.ASCII.GetString(token)
             : TokenFrom(key.Bytes.Span);
+
+    /// <summary>Returns the token of a new job. Consecutive jobs of one process share a group, so that their commands share the writes of one log.</summary>
+    /// <param name="number">The number of the job in its process. The first must be random.</param>
+    /// <param name="random">At least 24 random hexadecimal digits.</param>
+    public static string CreateToken(int number, string random) =>
+        string.Create(CultureInfo.InvariantCulture, $"{(uint)number / GroupSize:x8}{random.AsSpan(0, TokenLength - GroupLength)}");
 
     public static string TokenFrom(ReadOnlySpan<byte> source) => Convert.ToHexString(SHA256.HashData(source), 0, TokenLength / 2).ToLowerInvariant();
 

@@ -45,7 +45,7 @@ public sealed class QueueTests : IClassFixture<LayerStore>
         var records = await _store.ScanAsync().ToListAsync();
 
         Assert.Equal(("jobs/@queue/ids/|7Ba|7D", records[1].Key.GetText()), (records[0].Key.GetText(), records[0].GetText()));
-        Assert.Matches("^jobs/@queue/waiting/20000101T000000.0000000Z-[0-9a-f]{8}{[0-9a-f]{32}}$", records[1].Key.GetText());
+        Assert.Matches("^jobs/@queue/waiting/20000101T000000.0000000Z-[0-9a-f]{8}{[0-9a-f]{8}}[0-9a-f]{24}$", records[1].Key.GetText());
         Assert.Equal("""{"value":7,"id":"{a}","enqueuedAt":"2000-01-01T00:00:00+00:00","attempts":0,"reserves":true}""", records[1].GetText());
     }
 

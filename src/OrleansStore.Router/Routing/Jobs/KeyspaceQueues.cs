@@ -11,6 +11,7 @@ internal sealed class KeyspaceQueues(
     RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader, KeyspaceScanner scanner, Func<IStoreService> service)
 {
     private int _sequence;
+    private int _jobs;
 
     /// <summary>The context of the work that is done for no single caller.</summary>
     public static RequestContext Background { get; } = new(TimeSpan.FromSeconds(5), InternalPrincipal.Store);
@@ -32,5 +33,10 @@ internal sealed class KeyspaceQueues(
         $"s{Interlocked.Increment(ref _sequence):x8}{environment.Random.NextUInt64():x16}",
         token);
 
-    public string CreateToken() => $"{environment.Random.NextUInt64():x16}{environment.Random.NextUInt64():x16}";
+    public string CreateToken()
+    {
+        // The first number is drawn only when it is needed, so that a keyspace without queues leaves the random source alone.
+        Interlocked.CompareExchange(ref _jobs, (int)environment.Random.NextUInt64(), 0);
+        return QueueKeys.CreateToken(Interlocked.Increment(ref _jobs), $"{environment.Random.NextUInt64():x16}{environment.Random.NextUInt64():x16}");
+    }
 }
