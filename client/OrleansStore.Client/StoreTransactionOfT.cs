@@ -29,11 +29,16 @@ public sealed class StoreTransaction<T>
         _transaction.Put(key, _serializer.ToBytes(value), _serializer.ContentType, timeToLive);
 
     /// <inheritdoc cref="StoreTransaction.UpdateAsync"/>
-    public async ValueTask UpdateAsync(StoreKey key, T value, CancellationToken cancellationToken = default)
+    public ValueTask UpdateAsync(StoreKey key, T value, CancellationToken cancellationToken = default)
     {
-        // The value may be part of a grain's state, so it is serialized on the caller's scheduler.
-        var stored = await _transaction.GetAsync(key, cancellationToken).ConfigureAwait(true);
-        await _transaction.UpdateAsync(key, _serializer.ToBytes(value, stored?.Value), _serializer.ContentType, cancellationToken).ConfigureAwait(false);
+        return _transaction.Track(WriteAsync());
+
+        async ValueTask WriteAsync()
+        {
+            // The value may be part of a grain's state, so it is serialized on the caller's scheduler.
+            var stored = await _transaction.GetAsync(key, cancellationToken).ConfigureAwait(true);
+            await _transaction.UpdateAsync(key, _serializer.ToBytes(value, stored?.Value), _serializer.ContentType, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc cref="StoreTransaction.Delete"/>

@@ -64,11 +64,16 @@ public static class TransactionTextExtensions
         transaction.UpdateAsync(StoreKey.FromText(key), value, cancellationToken);
 
     /// <inheritdoc cref="StoreTransaction.UpdateAsync"/>
-    public static async ValueTask UpdateAsync(this StoreTransaction transaction, StoreKey key, string value, CancellationToken cancellationToken = default)
+    public static ValueTask UpdateAsync(this StoreTransaction transaction, StoreKey key, string value, CancellationToken cancellationToken = default)
     {
-        var isNew = await NotNull(transaction).GetAsync(key, cancellationToken).ConfigureAwait(false) is null;
-        var contentType = isNew ? TextKeyExtensions.TextContentType : null;
-        await transaction.UpdateAsync(key, Encoding.UTF8.GetBytes(value), contentType, cancellationToken).ConfigureAwait(false);
+        return NotNull(transaction).Track(WriteAsync());
+
+        async ValueTask WriteAsync()
+        {
+            var isNew = await transaction.GetAsync(key, cancellationToken).ConfigureAwait(false) is null;
+            var contentType = isNew ? TextKeyExtensions.TextContentType : null;
+            await transaction.UpdateAsync(key, Encoding.UTF8.GetBytes(value), contentType, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc cref="StoreTransaction{T}.GetAsync"/>

@@ -90,7 +90,9 @@ public sealed class QueueWorkerTests : IDisposable
     private async Task FeedUntilAsync(IStore store, JobQueue<Payout> payouts, string condition, Func<Task<bool>> check) =>
         await Until.TrueAsync(condition, async () =>
         {
-            await (_enqueued - (await store.CountAsync("paid/")).Count < MaxBacklog ? EnqueueAsync(payouts, seconds: 0.1) : Task.Delay(100));
+            // A backlog gives jobs to every worker, whichever is first in the line of waiting claims.
+            var room = (int)Math.Max(0, MaxBacklog - _enqueued + (await store.CountAsync("paid/")).Count);
+            await Task.WhenAll([Task.Delay(100), .. Enumerable.Range(0, room).Select(_ => EnqueueAsync(payouts, seconds: 0.1))]);
             return await check();
         });
 

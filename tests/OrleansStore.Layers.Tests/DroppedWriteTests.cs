@@ -12,6 +12,8 @@ public sealed class DroppedWriteTests(LayerStore fixture) : IClassFixture<LayerS
     [InlineData("update")]
     [InlineData("delete")]
     [InlineData("update of a record")]
+    [InlineData("update of a text")]
+    [InlineData("typed update")]
     [InlineData("job with an id")]
     [InlineData("cancellation")]
     public async Task Write_ThatIsNotAwaited_IsNotLeftOutOfTheCommit(string write)
@@ -32,6 +34,8 @@ public sealed class DroppedWriteTests(LayerStore fixture) : IClassFixture<LayerS
                 "update" => users.In(tx).UpdateAsync("1", user => user with { Team = "red" }).AsTask(),
                 "delete" => users.In(tx).DeleteAsync("1").AsTask(),
                 "update of a record" => tx.UpdateAsync("count", "1"u8.ToArray()).AsTask(),
+                "update of a text" => tx.UpdateAsync("count", "1").AsTask(),
+                "typed update" => tx.AsJson<int>().UpdateAsync("count", 1).AsTask(),
                 "cancellation" => jobs.In(tx).CancelAsync("old").AsTask(),
                 _ => jobs.In(tx).EnqueueAsync(1, id: "a").AsTask(),
             };

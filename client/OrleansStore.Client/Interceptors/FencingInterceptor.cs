@@ -19,6 +19,7 @@ internal sealed class FencingInterceptor(IStore store, LockToken token, Func<Tas
         Request.Commit commit => commit.Return<T>(WriteAsync(commit with { Transaction = Fence(commit.Transaction) }, cancellationToken)),
         Request.DeletePrefix delete =>
             delete.Return<T>(WriteAsync(delete with { Options = delete.Options with { Locks = delete.Options.Locks.Add(token) } }, cancellationToken)),
+        Request.Queue { Call.IsRead: false } queue => queue.Return<T>(CallQueueAsync(queue, cancellationToken)),
         _ => Next.ExecuteAsync(request, cancellationToken),
     };
 
@@ -27,6 +28,14 @@ internal sealed class FencingInterceptor(IStore store, LockToken token, Func<Tas
     // The lock guard goes last, so that the caller's guards keep their indexes.
     private Transaction Fence(Transaction transaction) =>
         new([.. transaction.Guards, _guard], transaction.Operations, transaction.HasOtherwise ? transaction.Otherwise : default, StoreLimits.MaxValueBytes);
+
+    // The server makes these writes, so the lock is checked just before them. A completion is a transaction, and has the guard itself.
+    private async ValueTask<byte[]> CallQueueAsync(Request.Queue queue, CancellationToken cancellationToken)
+    {
+        var check = new Transaction([Guard.NotExists(StoreKey.FromText($"{queue.Call.Name}/@queue/"))], []);
+        await WriteAsync(new Request.Commit(Fence(check), Options: null), cancellationToken).ConfigureAwait(false);
+        return await Next.ExecuteAsync(queue, cancellationToken).ConfigureAwait(false);
+    }
 
     private async ValueTask<T> WriteAsync<T>(UnaryRequest<T> write, CancellationToken cancellationToken)
     {

@@ -7,11 +7,16 @@ namespace OrleansStore.Queues.Workers;
 
 /// <summary>A worker's hold on a job. Safe for concurrent use.</summary>
 /// <remarks>Every way to end or take over a claim deletes its key on the condition that it exists, so only one of them commits.</remarks>
+/// <param name="queue">The queue.</param>
+/// <param name="job">The job.</param>
+/// <param name="options">The terms of the claim.</param>
+/// <param name="age">How long the request took. The claim may be that old, so a slow answer leads to a renewal at once.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and a handler that has exceeded its time limit may still use it.")]
-internal sealed class Claim(StoredQueue queue, ClaimedJob job, WorkerOptions options)
+internal sealed class Claim(StoredQueue queue, ClaimedJob job, WorkerOptions options, TimeSpan age)
 {
     private readonly CancellationTokenSource _cancellation = new();
     private long _renewedAt = queue.Clock.GetTimestamp();
+    private TimeSpan _age = age < options.VisibilityTimeout / 3 ? age : options.VisibilityTimeout / 3;
     private volatile int _completions;
     private volatile bool _isCompleted;
 
@@ -44,7 +49,7 @@ internal sealed class Claim(StoredQueue queue, ClaimedJob job, WorkerOptions opt
             {
                 var sentAt = clock.GetTimestamp();
                 await queue.CallAsync<AttemptAnswer>(QueueAction.Renew, new ReceiptBody(job.Key, queue.OwnTime), stop).ConfigureAwait(false);
-                _renewedAt = sentAt;
+                (_renewedAt, _age) = (sentAt, TimeSpan.Zero);
                 expiry.Change(TimeUntil(timeout), Timeout.InfiniteTimeSpan);
                 continue;
             }
@@ -117,5 +122,5 @@ internal sealed class Claim(StoredQueue queue, ClaimedJob job, WorkerOptions opt
         }
     }
 
-    private TimeSpan TimeUntil(TimeSpan sinceRenewal) => TimeSpan.FromTicks(Math.Max(0, (sinceRenewal - queue.Clock.GetElapsedTime(_renewedAt)).Ticks));
+    private TimeSpan TimeUntil(TimeSpan sinceRenewal) => TimeSpan.FromTicks(Math.Max(0, (sinceRenewal - _age - queue.Clock.GetElapsedTime(_renewedAt)).Ticks));
 }

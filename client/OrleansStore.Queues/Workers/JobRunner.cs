@@ -11,9 +11,9 @@ internal sealed class JobRunner(StoredQueue queue, WorkerOptions options, Func<C
 
     /// <summary>Runs the attempt. The exceptions of the handler end here.</summary>
     /// <exception cref="StoreException">The attempt could not be ended. The job runs again when its claim has expired.</exception>
-    public async Task RunAsync(ClaimedJob job, CancellationToken stopping)
+    public async Task RunAsync(Claim claim, CancellationToken stopping)
     {
-        var claim = new Claim(queue, job, options);
+        var job = claim.Job;
         using var span = QueueTelemetry.StartProcessing(queue.Keys.Name, job);
         var failure = await HandleAsync(claim, stopping).ConfigureAwait(false);
         span?.SetStatus(failure is null ? ActivityStatusCode.Unset : ActivityStatusCode.Error, failure?.GetType().Name);

@@ -24,7 +24,7 @@ internal sealed class Worker(StoredQueue queue, WorkerOptions options, JobRunner
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using var abandon = new CancellationTokenSource();
         using var grace = stop.Token.Register(() => abandon.CancelAfter(StopGrace));
-        var attempts = new Attempts(queue, options, job => AttemptAsync(job, stop.Token));
+        var attempts = new Attempts(queue, options, claim => runner.RunAsync(claim, stop.Token), failure => IsTolerated(failure, stop.Token));
         Task[] loops = [RepeatAsync(() => WorkAsync(attempts, stop.Token, abandon.Token), stop.Token), RepeatAsync(() => ReportAsync(stop.Token), stop.Token)];
         await Task.WhenAny(loops).ConfigureAwait(false);
         await stop.CancelAsync().ConfigureAwait(false);
@@ -36,7 +36,7 @@ internal sealed class Worker(StoredQueue queue, WorkerOptions options, JobRunner
     public async Task<int> RunDueAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var (attempts, now) = (new Attempts(queue, options, job => runner.RunAsync(job, cancellationToken)), queue.Now);
+        var (attempts, now) = (new Attempts(queue, options, claim => runner.RunAsync(claim, cancellationToken), static _ => false), queue.Now);
         try
         {
             // The first claim also returns expired attempts to the queue, and fires schedules. Jobs that fail or are added later get later keys.
@@ -46,7 +46,7 @@ internal sealed class Worker(StoredQueue queue, WorkerOptions options, JobRunner
             {
                 await attempts.WaitForSlotAsync(cancellationToken).ConfigureAwait(false);
                 answer = await attempts.ClaimAsync(new ClaimBody(Through: last, Now: queue.Now), CancellationToken.None).ConfigureAwait(false);
-                await attempts.StartAsync(answer, cancellationToken).ConfigureAwait(false);
+                await (answer.Drain ? attempts.DrainAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
             }
         }
         finally
@@ -72,26 +72,20 @@ internal sealed class Worker(StoredQueue queue, WorkerOptions options, JobRunner
     private async Task WorkAsync(Attempts attempts, CancellationToken stop, CancellationToken abandon)
     {
         await attempts.WaitForSlotAsync(stop).ConfigureAwait(false);
-        var answer = await attempts.ClaimAsync(new ClaimBody(Wait: ClaimWait, Now: queue.OwnTime), abandon).ConfigureAwait(false);
+        var claim = new ClaimBody(Wait: ClaimWait, Now: queue.OwnTime);
+        if (attempts.TryClaimAhead(claim, abandon))
+        {
+            return;
+        }
+
+        var answer = await attempts.ClaimAsync(claim, abandon).ConfigureAwait(false);
         _hasFoundKeyspace = true;
-        await attempts.StartAsync(answer, stop).ConfigureAwait(false);
+        await (answer.Drain ? attempts.DrainAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
 
         // The server cannot know when a clock of the program advances, so such a worker keeps asking.
         while (answer is { Jobs: [], Drain: false, Due: false } && queue.OwnTime is null)
         {
             answer = await attempts.ClaimAsync(new ClaimBody(Limit: 0, IdleWait), stop).ConfigureAwait(false);
-        }
-    }
-
-    private async Task AttemptAsync(ClaimedJob job, CancellationToken stop)
-    {
-        try
-        {
-            await runner.RunAsync(job, stop).ConfigureAwait(false);
-        }
-        catch (StoreException error) when (!IsFatal(error))
-        {
-            options.Logger.Interrupted(error, queue.Keys.Name);
         }
     }
 
@@ -114,17 +108,24 @@ internal sealed class Worker(StoredQueue queue, WorkerOptions options, JobRunner
             {
                 await step().ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (StoreException error) when (!IsFatal(error))
+            catch (Exception failure) when (IsTolerated(failure, stop))
             {
                 // The store does not recover by the clock of a test.
-                options.Logger.Interrupted(error, queue.Keys.Name);
                 await Task.Delay(StoredQueue.RetryDelay, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
+    }
+
+    /// <summary>Returns whether the worker goes on, or is stopping anyway. It logs the errors of the store.</summary>
+    private bool IsTolerated(Exception failure, CancellationToken stop)
+    {
+        if (failure is StoreException error && !IsFatal(error))
+        {
+            options.Logger.Interrupted(error, queue.Keys.Name);
+            return true;
+        }
+
+        return failure is OperationCanceledException && stop.IsCancellationRequested;
     }
 
     // Repeating a request that the store refuses for these reasons would hide a wrong configuration. A keyspace is also missing while a restore replaces it.

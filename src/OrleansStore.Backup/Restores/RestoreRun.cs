@@ -206,6 +206,12 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     private async Task<bool> BeginAsync(KeyspaceRestore plan, RestoreChannel channel, Revision highest, CancellationToken cancellationToken)
     {
         var outcome = await channel.BeginAsync(highest, plan.Clears, cancellationToken);
+        if (outcome == RestoreOutcome.NotEmpty && plan is { IsDefault: true, IsResumed: true })
+        {
+            // The earlier attempt may have emptied some buckets, so the keyspace stays closed.
+            throw RestorePlan.IsNotEmpty(plan, spec);
+        }
+
         if (outcome == RestoreOutcome.NotEmpty)
         {
             // A caller wrote to the keyspace just before it was closed. No keyspace has been deleted or loaded yet.

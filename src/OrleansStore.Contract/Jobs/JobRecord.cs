@@ -18,16 +18,18 @@ internal sealed record JobRecord(
     [property: JsonConverter(typeof(RawJsonConverter))] JsonElement Value, string? Id = null, DateTimeOffset? EnqueuedAt = null, int? Attempts = null,
     string? Trace = null, bool Reserves = false, string? Error = null, bool Lost = false, ClaimTerms? Claim = null)
 {
-    /// <summary>Returns null if the record is no job.</summary>
+    private const int MaxTraceLength = 256;
+
+    /// <summary>Returns null if the record is no job. It cuts the texts to their limits, so that the job can always be written again.</summary>
     public static JobRecord? TryParse(ReadOnlySpan<byte> json) => QueueJson.TryReadRecord<JobRecord>(json) is { } record
         && record.Attempts is null or (>= 0 and < int.MaxValue) && (record.Id is null || LayerName.IsId(record.Id))
-            ? record
+            ? record.WithError(record.Error) with { Trace = record.Trace?.Length <= MaxTraceLength ? record.Trace : null }
             : null;
 
-    public JobRecord WithError(string error)
+    public JobRecord WithError(string? error)
     {
         const int max = QueueLimits.MaxErrorLength;
-        return this with { Error = error.Length <= max ? error : error[..(char.IsHighSurrogate(error[max - 1]) ? max - 1 : max)] };
+        return this with { Error = error is not { Length: > max } ? error : error[..(char.IsHighSurrogate(error[max - 1]) ? max - 1 : max)] };
     }
 
     public Operation PutAt(StoreKey key) => Operation.Put(key, QueueJson.Write(this), "application/json", Expiry.Permanent);

@@ -79,7 +79,7 @@ internal sealed record SelectionBody(
     StoreKey? Key = null, string? Id = null, string? State = null, StoreKey? Through = null, TimeSpan? Delay = null, WallTime? At = null, WallTime? Now = null);
 
 /// <summary>The result of cancelling, retrying or rescheduling jobs.</summary>
-/// <param name="Count">How many jobs this request has changed.</param>
+/// <param name="Count">How many jobs this request has changed. A job that is rescheduled to an earlier time can move again on a later page.</param>
 /// <param name="Through">Present if more jobs are left. Repeat the request with it.</param>
 internal sealed record SelectionAnswer(int Count, StoreKey? Through = null);
 

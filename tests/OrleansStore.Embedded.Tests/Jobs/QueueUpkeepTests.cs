@@ -3,6 +3,7 @@ using OrleansStore.Contract.Jobs;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Service.Requests.Jobs;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Routing.Jobs;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Embedded.Tests.Jobs;
@@ -54,6 +55,31 @@ public sealed class QueueUpkeepTests
             async Task<T> CallAsync<T>(QueueAction action, object body) =>
                 (T)await store.ExecuteAsync(number, QueueRequests.Of(new QueueCall(action, "mails", body)));
         }
+    }
+
+    [Fact]
+    public void DelayedJobs_ThatArriveDuringAScan_HideNoDueJob()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 1 });
+        var (queues, keys) = (((StoreRouter)store[1].Store).DefaultKeyspace.Queues, new QueueKeys("mails"));
+        Enumerable.Range(0, 5).ToList().ForEach(_ => store.Execute(1, QueueRequests.Of(new(QueueAction.Enqueue, "mails", new EnqueueBody(Value)))));
+
+        var taken = store.Run(1, async () =>
+        {
+            var (backlog, steps, count) = (new JobBacklog(keys, capacity: 4), new QueueSteps(queues, keys, KeyspaceQueues.Background, default), 0);
+            var now = queues.Environment.Wall;
+            for (var round = 0; round < 3; round++)
+            {
+                var scan = backlog.FillAsync(steps);
+                backlog.Add(queues.CreateKey(keys.Waiting, now + TimeSpan.FromDays(1), queues.CreateToken()), bytes: 1);
+                await scan;
+                count += backlog.Take(limit: 10, through: null, now, queues.Environment.Now).Count;
+            }
+
+            return count;
+        });
+
+        Assert.Equal(5, taken);
     }
 
     [Fact]

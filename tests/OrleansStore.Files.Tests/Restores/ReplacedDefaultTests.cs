@@ -4,7 +4,9 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Indexes;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Requests.Collections;
+using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
+
 using static OrleansStore.Files.Tests.Restores.RestoreCalls;
 
 namespace OrleansStore.Files.Tests.Restores;
@@ -91,6 +93,20 @@ public sealed class ReplacedDefaultTests : IDisposable
 
         Assert.Equal(saved, _store.List());
         Assert.Empty(_store.Execute(2, new StatusRequest()).Keyspaces);
+    }
+
+    [Fact]
+    public void ResumedRestore_WithoutReplace_LeavesAPartlyEmptiedKeyspaceClosed()
+    {
+        var (spec, saved) = (TakeBackup(), _store.List());
+        var router = ((StoreRouter)_store[1].Store).DefaultKeyspace;
+        _store.Run(1, async () => await router.Status.Restores.MarkAsync(new KeyspaceWish("default"), spec.MarkedBackup, "default", default));
+
+        Assert.Contains("--replace", _store.Refuse(spec with { Replaces = false }).Message, StringComparison.Ordinal);
+
+        Assert.NotNull(Assert.Single(_store.Execute(2, new StatusRequest()).Keyspaces).Keyspace.RestoringFrom);
+        _store.Restore(spec);
+        Assert.Equal(saved, _store.List());
     }
 
     private RestoreSpec TakeBackup() => new(_store.TakeBackup()) { Keyspace = "default", Replaces = true };

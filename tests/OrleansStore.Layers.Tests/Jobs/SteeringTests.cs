@@ -123,6 +123,28 @@ public sealed class SteeringTests : IClassFixture<LayerStore>
         await Assert.ThrowsAsync<ArgumentException>(async () => await _queue.ListAsync(JobState.Dead, cursor: first.NextCursor));
     }
 
+    [Fact]
+    public async Task QueueOfALock_HandsOutNoJob_AfterTheLockIsLost()
+    {
+        await _queue.EnqueueManyAsync([1, 2]);
+        var held = await _store.AcquireLockAsync("leader");
+        var fenced = _store.ProtectedBy(held.Token).Queue<int>("jobs", _clock);
+        Assert.True(await fenced.CancelAsync((await fenced.ListAsync(JobState.Due)).Items[0]));
+        await held.DisposeAsync();
+
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => fenced.ProcessDueAsync((_, _) => Task.CompletedTask));
+
+        Assert.Equal((ErrorCode.LockLost, 0), (refusal.Code, Assert.Single((await _queue.ListAsync(JobState.Due)).Items).Attempts));
+    }
+
+    [Fact]
+    public async Task JobThatAnotherProgramWroteWithALongError_Runs()
+    {
+        await _store.PutTextAsync("jobs/@queue/waiting/0", $$"""{"value":1,"error":"{{new string('<', 800_000)}}"}""").ThrowIfNotApplied();
+
+        Assert.Equal(1, await _queue.ProcessDueAsync((_, _) => Task.CompletedTask));
+    }
+
     // In android-priority-jobqueue, the doubling overflowed into a negative delay. In BullMQ, jobs with ids stayed delayed after their first failure.
     [Fact]
     public async Task JobWithAnId_KeepsTheLongestDelay_AfterManyFailures()

@@ -53,7 +53,7 @@ internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity)
     /// <summary>The pages go backwards, so the sequence of requests ends even if jobs keep arriving, or keep dying after their retry.</summary>
     private async Task<SelectionAnswer> SteerPageAsync(QueueSteps steps, string state, WallTime now, WallTime due)
     {
-        var (prefix, start, end) = RangeOf(state, now);
+        var (prefix, start, end) = RangeOf(state == "waiting" && Call.Action == QueueAction.Retry ? "delayed" : state, now);
         RequireMovable(prefix);
         var scan = new ScanRequest(NamespaceId.Default, prefix, start, end, PageSize, QueueLimits.MaxPageBytes) { IsDescending = true };
         if (Body.Through is { } through)

@@ -82,6 +82,12 @@ internal sealed class JobBacklog(QueueKeys keys, int capacity)
                 {
                     LowerHorizon(new StoreKey(NamespaceId.Default, position[..Math.Min(position.Length, StoreLimits.MaxKeyBytes)]));
                 }
+
+                // The watch has added any key during the scan. Delayed jobs beyond unknown ones would count as known, and so prevent the next scan.
+                if (_horizon is { } horizon)
+                {
+                    _candidates.RemoveWhere(each => each.Key >= horizon);
+                }
             }
         }
     }
