@@ -12,6 +12,7 @@ namespace OrleansStore.Http.Tests;
 public sealed class PipelineCoverageTests
 {
     private const string Lease = "00000000000000000000000000000001";
+    private const string Receipt = """{"key":"q/@queue/running/a"}""";
 
     // These concern the process or the connection, and not the data, so they make no request.
     private static readonly string[] WithoutRequest =
@@ -36,6 +37,12 @@ public sealed class PipelineCoverageTests
         ["getOutcome"] = [("/v1/outcomes", """{"key":"a","requestId":"k:1"}""")],
         ["queryIndex"] = [("/v1/collections/c/query", """{"index":"i"}""")],
         ["putIndex"] = [("/v1/collections/c/indexes/i", """{"members":[{"path":["a"],"kind":"text"}]}""")],
+        ["enqueueJob"] = [("/v1/queues/q/jobs", """{"value":1}""")],
+        ["renewJob"] = [("/v1/queues/q/renew", Receipt)],
+        ["completeJob"] = [("/v1/queues/q/complete", Receipt)],
+        ["releaseJob"] = [("/v1/queues/q/release", Receipt)],
+        ["failJob"] = [("/v1/queues/q/fail", """{"key":"q/@queue/running/a","error":"e"}""")],
+        ["putSchedule"] = [("/v1/queues/q/schedules/s", """{"value":1,"every":"1h"}""")],
         ["changeFile"] = [("/v1/files/a?append=true", "1"), ("/v1/files/a?move-from=b", null), ("/v1/files/a?copy-from=b", null)],
         ["deleteFiles"] = [("/v1/files?prefix=a", null)],
         ["beginUpload"] = [("/v1/uploads", """{"path":"a"}""")],

@@ -204,6 +204,7 @@ public sealed class BucketState
         journal.BeginCommand(command.Stamp);
         ExpireDue();
         var result = Execute(command);
+        _state.Writer.EndCommand();
         journal.EndCommand();
         return result with { Events = journal.Events };
     }

@@ -25,8 +25,15 @@ public sealed class GrantTimeTests
             else
             {
                 var index = random.Next(queue.Count);
-                state.Write(now, Transaction.Of(Operation.Delete(queue[index].Key)));
-                queue.RemoveAt(index);
+                var count = Math.Min(random.Next(1, 3), queue.Count - index);
+                state.Write(now, new Transaction([], [.. queue.GetRange(index, count).Select(static each => Operation.Delete(each.Key))]));
+                queue.RemoveRange(index, count);
+            }
+
+            // A record that changed without a revision would differ from its history.
+            foreach (var (key, _, _) in queue.Where(each => !each.Holds && state.HoldsLock(each.Key)))
+            {
+                Assert.True(state.Records.TryGet(key, out var holder) && holder.ModifyRevision == state.Revision);
             }
 
             queue = queue.ConvertAll(each => !each.Holds && state.HoldsLock(each.Key) ? (each.Key, true, Make.At(now)) : each);

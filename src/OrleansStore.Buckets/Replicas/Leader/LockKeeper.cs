@@ -60,7 +60,8 @@ internal sealed class LockKeeper(
     {
         if (change.Kind == ChangeKind.Put)
         {
-            Extend(change.Record);
+            // A later version only has the time at which the entry became a holder. It is no sign of life of its owner.
+            _ = change.Record.Version == 1 && Extend(change.Record);
             return;
         }
 

@@ -23,6 +23,9 @@ internal sealed class RecordWriter(
     // Every read tests every sweep, so a selection with less than this share of a command's removals does not become one.
     private const int MinSweepDivisor = 64;
 
+    // The entries that the running command has made holders of their locks.
+    private readonly List<PackedRecord> _newHolders = [];
+
     private VersionWriter Versions => field ??= new VersionWriter(settings, journal, records, effects, this);
 
     public OperationOutcome Put(Operation put, RecordExtension extension = default) =>
@@ -150,6 +153,20 @@ internal sealed class RecordWriter(
         }
     }
 
+    /// <summary>Gives new holders of locks the present time. It comes last, as the command may remove them too, and a revision changes a key once.</summary>
+    public void EndCommand()
+    {
+        foreach (var holder in _newHolders)
+        {
+            if (records.Reader.TryGet(holder.DetachedKey, out var entry) && entry.Version == holder.Version)
+            {
+                PutOne(Operation.Put(holder.DetachedKey, LockState.WithSince(entry.Value.Span, journal.Time), flags: entry.Flags));
+            }
+        }
+
+        _newHolders.Clear();
+    }
+
     private bool HasFileRules(NamespaceId space) => space.HoldsFiles && settings.FeatureLevel >= FeatureLevels.Growth;
 
     // A record needs a revision of at least 1, so the first change of a bucket is never silent.
@@ -196,7 +213,7 @@ internal sealed class RecordWriter(
         if (removed.IsLockEntry)
         {
             Delete(LockCheckpoint.KeyOf(key));
-            NoteGrants(removed);
+            _newHolders.AddRange(settings.FeatureLevel >= FeatureLevels.GrantTimes ? LockQueue.FindPromoted(records.Reader, removed) : []);
         }
         else if (LeaseReference.TryRead(key.Bytes.Span, out var lease))
         {
@@ -207,16 +224,6 @@ internal sealed class RecordWriter(
         {
             EndOwned(lease, LocalLease.Read(removed.Value.Span));
             EndInRegisteredBuckets(lease);
-        }
-    }
-
-    /// <summary>Gives new holders of a lock the present time. An event would count as their keep-alive, so there is none.</summary>
-    private void NoteGrants(PackedRecord removed)
-    {
-        foreach (var holder in settings.FeatureLevel >= FeatureLevels.GrantTimes ? LockQueue.FindPromoted(records.Reader, removed) : [])
-        {
-            var put = Operation.Put(holder.DetachedKey, LockState.WithSince(holder.Value.Span, journal.Time), flags: holder.Flags);
-            records.Put(PackedRecord.Pack(put, holder.CreateRevision, holder.ModifyRevision, holder.Version, expiresAt: null));
         }
     }
 
