@@ -57,12 +57,12 @@ internal sealed record ReceiptBody(StoreKey Key, WallTime? Now = null);
 
 /// <summary>The failure of an attempt.</summary>
 /// <param name="Key">The receipt from the claim.</param>
-/// <param name="Error">What went wrong. Its first 2,000 characters are kept.</param>
+/// <param name="Error">The error message. Its first 2,000 characters are kept.</param>
 /// <param name="Permanent">Whether the job is dead at once, because another attempt cannot succeed.</param>
 /// <param name="Now">Replaces the server's clock, for tests.</param>
 internal sealed record FailBody(StoreKey Key, string Error, bool Permanent = false, WallTime? Now = null);
 
-/// <summary>What has become of a job.</summary>
+/// <summary>The state of a job after a request for its attempt.</summary>
 /// <param name="State"><c>running</c>, <c>completed</c>, <c>waiting</c> or <c>dead</c>; <c>ended</c> for a repeated request.</param>
 /// <param name="At">When the claim of a running job ends, or when a waiting one is due.</param>
 internal sealed record AttemptAnswer(string State, WallTime? At = null);

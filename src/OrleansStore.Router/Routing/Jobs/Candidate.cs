@@ -11,7 +11,7 @@ internal sealed class Candidate(StoreKey key, WallTime due, int bytes)
 
     public int Bytes => bytes;
 
-    /// <summary>Until this time, no further idle worker is told of the job; null if none has been.</summary>
+    /// <summary>Until this time, the job is not reported to another idle worker; null if it has not been reported.</summary>
     public MonotonicTime? AnnouncedUntil { get; set; }
 
     /// <summary>The hash of the end of the key, which differs even if the queue has a partition key. It is the same in every process.</summary>

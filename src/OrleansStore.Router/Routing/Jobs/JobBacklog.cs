@@ -9,7 +9,7 @@ namespace OrleansStore.Service.Routing.Jobs;
 /// </remarks>
 internal sealed class JobBacklog(QueueKeys keys, int capacity)
 {
-    /// <summary>The time for which an idle worker that was told of a job is expected to claim it.</summary>
+    /// <summary>How long an idle worker has to claim a job that was reported to it, before another worker is woken.</summary>
     public static readonly TimeSpan AnnouncementTime = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan ContentionTime = TimeSpan.FromSeconds(2);
@@ -46,7 +46,7 @@ internal sealed class JobBacklog(QueueKeys keys, int capacity)
         }
     }
 
-    /// <summary>Reads further jobs if few are known. It continues where it has stopped, and so skips the deleted keys at the head of the queue.</summary>
+    /// <summary>Reads further jobs if few are known. It resumes the previous scan, and so skips the deleted keys at the head of the queue.</summary>
     /// <returns>Whether it has read a page.</returns>
     public async ValueTask<bool> FillAsync(QueueSteps steps)
     {

@@ -96,7 +96,7 @@ internal sealed class QueueWatch(KeyspaceQueues queues, QueueKeys keys)
                     return answer;
                 }
 
-                // This look may have found a time for which the first claim must set its timer. The time of a claim that brings its own stands still.
+                // This claim may have found an earlier due time, so the first one must reset its timer. A claim with its own clock needs no timer.
                 var isFirst = !WakeFirst(unless: place);
                 var pause = _isOpen && claim.Now is null && isFirst ? _dispatcher.FindNextTime(now) - environment.Wall : left;
                 await signal.WaitAsync(next, pause < left ? pause : left, cancellationToken);

@@ -79,7 +79,7 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
 
     private Task<QueueAnswer?> CountAsync() => CallAsync<QueueAnswer>(QueueAction.Count, new QueueQuery());
 
-    /// <summary>Checks that each job has one fate: it is still stored, or was completed once, or was cancelled.</summary>
+    /// <summary>Checks that each job has one outcome: it is still stored, or was completed once, or was cancelled.</summary>
     private void CheckOutcomes(List<int> stored)
     {
         var done = Await("list its results", () => ScanAsync("done/"))
@@ -87,9 +87,9 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
         for (var serial = 1; serial <= _serials; serial++)
         {
             var (records, completions, isCancelled) = (stored.Count(each => each == serial), done[serial].Sum(), _cancelled.Contains(serial));
-            var fates = records + completions + (isCancelled ? 1 : 0);
+            var outcomes = records + completions + (isCancelled ? 1 : 0);
             Require(
-                fates == 1 || (fates == 0 && (!_acknowledged.Contains(serial) || _perhapsCancelled.Contains(serial))),
+                outcomes == 1 || (outcomes == 0 && (!_acknowledged.Contains(serial) || _perhapsCancelled.Contains(serial))),
                 VerifiedProperty.Jobs,
                 $"the job {serial} has {records} records and {completions} completions, and was {(isCancelled ? "" : "not ")}cancelled");
         }
