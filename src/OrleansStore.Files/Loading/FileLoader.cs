@@ -55,7 +55,7 @@ internal sealed class FileLoader
         // Part 0 has the blocks of a plain put, and those that were appended to the other parts.
         foreach (var (part, size) in (layout ?? PartLayout.Empty).Parts.Add((0, _file.Size - (layout?.Size ?? 0))).Where(static part => part.Item2 > 0))
         {
-            checksum = ChecksumArithmetic.Concatenate(checksum, await WritePartAsync(part, source.Take(size), size, cancellationToken), size);
+            checksum = Castagnoli.Concatenate(checksum, await WritePartAsync(part, source.Take(size), size, cancellationToken), size);
         }
 
         BodyReader.CheckChecksum(_file.Crc32C, checksum);

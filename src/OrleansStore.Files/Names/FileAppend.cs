@@ -110,7 +110,7 @@ internal sealed class FileAppend(FileScope scope, StoreFileInfo empty, long? off
         var file = former with
         {
             Size = former.Size + body.Length,
-            Crc32C = ChecksumArithmetic.Concatenate(former.Crc32C, body.Crc32C, body.Length),
+            Crc32C = Castagnoli.Concatenate(former.Crc32C, body.Crc32C, body.Length),
             Modified = scope.Now,
             Attributes = new ProtocolAttributes { Headers = former.Attributes.Headers },
         };

@@ -49,7 +49,7 @@ internal sealed record UploadCommit(UploadName Upload)
         var file = scope.Stamp(upload) with
         {
             Size = parts.Sum(part => part.Size),
-            Crc32C = parts.Aggregate(0U, (checksum, part) => ChecksumArithmetic.Concatenate(checksum, part.Crc32C, part.Size)),
+            Crc32C = parts.Aggregate(0U, (checksum, part) => Castagnoli.Concatenate(checksum, part.Crc32C, part.Size)),
             Modified = scope.Now,
             HasLayout = true,
             Attributes = Complete is null ? upload.Attributes : FileDescription.Checked(Complete(UploadRecords.Describe(upload), parts)),

@@ -104,7 +104,7 @@ public sealed class RecordCodecTests
             random.NextBytes(bytes);
             var split = random.Next(bytes.Length + 1);
 
-            var joined = ChecksumArithmetic.Concatenate(
+            var joined = Castagnoli.Concatenate(
                 Castagnoli.Append(0, bytes.AsSpan(..split)), Castagnoli.Append(0, bytes.AsSpan(split..)), bytes.Length - split);
 
             Assert.Equal(Castagnoli.Append(0, bytes), joined);

@@ -33,7 +33,7 @@ public sealed class Crc32CTests
         var random = new Prng(5);
         for (var round = 0; round < 300; round++)
         {
-            var data = random.NextBytes(random.Next(70));
+            var data = random.NextBytes(random.Next(round % 10 == 0 ? 70_000 : 70));
             var split = random.Next(data.Length + 1);
             Assert.Equal(Bitwise(data), Crc32C.Append(Crc32C.Compute(data.AsSpan(0, split)), data.AsSpan(split)));
         }
