@@ -15,6 +15,8 @@ internal sealed class SegmentWriter(
     FullDiskRetry retry,
     BatchBuffer scratch)
 {
+    private const int MaxZeroedBatchBytes = 64 << 10;
+
     private readonly byte[] _zeros = new byte[environment.Options.ZeroAheadBytes];
     private ulong _nextSequence = recovered.NextSequence;
     private long _zeroedTo;
@@ -60,7 +62,7 @@ internal sealed class SegmentWriter(
         Invariant.Check(bytes.Length == size, $"a batch has {bytes.Length} bytes instead of {size}");
 
         await WriteWhenSpaceIsFreeAsync(position, bytes);
-        await ZeroAheadAsync(position + size);
+        await ZeroAheadAsync(position + size, size);
         await Active.File.SyncAsync();
 
         index.ApplyBatch(Active, batch.Payload.Span, kind);
@@ -130,9 +132,10 @@ internal sealed class SegmentWriter(
     }
 
     /// <summary>Extends the file with zeros, so that the syncs of later batches need not update its length.</summary>
-    private async ValueTask ZeroAheadAsync(long end)
+    private async ValueTask ZeroAheadAsync(long end, long batchBytes)
     {
-        if (end <= _zeroedTo)
+        // After a large batch, the zeros would serve too few others to be worth writing every byte twice.
+        if (end <= _zeroedTo || batchBytes > MaxZeroedBatchBytes)
         {
             return;
         }
