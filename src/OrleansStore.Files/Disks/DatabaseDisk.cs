@@ -76,7 +76,7 @@ internal sealed partial class DatabaseDisk : IDisk
         }
     }
 
-    public ICopyWriter BeginCopy(CopyName copy, BlockShape block)
+    public ICopyWriter BeginCopy(CopyName copy, BlockShape block, bool isCached = false)
     {
         block.Require(0, 0);
         State.BeginWrite(block.MaxEncodedBytes);

@@ -7,9 +7,10 @@ namespace OrleansStore.Files.Disks;
 internal static class DiskCalls
 {
     /// <summary>Stores a block that is complete in memory, and returns when the copy is durable.</summary>
+    /// <remarks>Only the silo that received the upload has such a block. Its caller is the most likely reader, so the copy stays in the page cache.</remarks>
     public static async ValueTask StoreAsync(this IDisk disk, CopyName copy, EncodedBlock block, CancellationToken cancellationToken)
     {
-        await using var writer = disk.BeginCopy(copy, block.Shape);
+        await using var writer = disk.BeginCopy(copy, block.Shape, isCached: true);
         await writer.CommitAsync(block.Frames, cancellationToken);
     }
 

@@ -5,10 +5,14 @@ namespace OrleansStore.Files.Disks;
 
 /// <summary>Writes a copy under a temporary name, syncs it, renames it and syncs its folder. So a file with the name of a copy is always complete.</summary>
 /// <remarks>The disk has admitted the copy and registered the writer. Disposing of the writer ends both.</remarks>
-internal sealed class FolderCopyWriter(FolderAccess access, FolderShards shards, CopyName copy, BlockShape block) : ICopyWriter
+internal sealed class FolderCopyWriter(FolderAccess access, FolderShards shards, CopyName copy, BlockShape block, bool isCached) : ICopyWriter
 {
+    // For less than this, the cache costs little, and direct I/O would add a wait for the device before the sync.
+    private const int MinUncachedBytes = 1 << 20;
+
     private readonly byte[] _head = CopyFile.CreateHead(block);
     private (IFile File, FolderSync Folder)? _open;
+    private PageAppender? _appender;
     private int _frameCount;
     private int _frameBytes;
     private bool _isPlaintext;
@@ -66,16 +70,24 @@ internal sealed class FolderCopyWriter(FolderAccess access, FolderShards shards,
         try
         {
             var (file, folder) = _open ??= await shards.CreateAsync(copy);
+            if (_appender is null && !isCached && block.Length >= MinUncachedBytes)
+            {
+                file.BypassCache();
+                _appender = new PageAppender(file.WriteAsync, _head.Length);
+            }
+
             for (var i = 0; i < frames.Length; i++)
             {
                 var bytes = frames.Span[i].Bytes;
-                await file.WriteAsync(_head.Length + _frameBytes, bytes);
+                var followingBytes = (long)(frames.Length - 1 - i) * FrameFormat.MaxBytes;
+                await (_appender?.AppendAsync(bytes, followingBytes) ?? file.WriteAsync(_head.Length + _frameBytes, bytes));
                 _frameBytes += bytes.Length;
                 CopyFile.SetOffset(_head, ++_frameCount, _head.Length + _frameBytes);
             }
 
             if (isLast)
             {
+                await (_appender?.FinishAsync() ?? default);
                 await file.WriteAsync(0, _head);
                 await file.SyncAsync();
                 await file.DisposeAsync();

@@ -67,7 +67,7 @@ internal sealed partial class FolderDisk : IDisk
         }
     }
 
-    public ICopyWriter BeginCopy(CopyName copy, BlockShape block)
+    public ICopyWriter BeginCopy(CopyName copy, BlockShape block, bool isCached = false)
     {
         block.Require(0, 0);
         State.BeginWrite(block.MaxEncodedBytes);
@@ -77,7 +77,7 @@ internal sealed partial class FolderDisk : IDisk
             throw new StoreException(ErrorCode.Unavailable, $"The disk {Layout.Root} is already writing the copy {copy}.", isTransient: true);
         }
 
-        return new FolderCopyWriter(_access, _shards, copy, block);
+        return new FolderCopyWriter(_access, _shards, copy, block, isCached);
     }
 
     public async ValueTask<bool> ReadAsync(CopyName copy, BlockShape block, int firstFrame, ReadOnlyMemory<Frame> frames, CancellationToken cancellationToken)

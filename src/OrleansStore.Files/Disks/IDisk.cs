@@ -22,8 +22,11 @@ internal interface IDisk : IAsyncDisposable
     ValueTask MeasureAsync(CancellationToken cancellationToken);
 
     /// <summary>Begins a copy. The caller disposes of the writer.</summary>
+    /// <param name="copy">The copy.</param>
+    /// <param name="block">The block.</param>
+    /// <param name="isCached">Whether the copy is likely to be read soon. Otherwise it may bypass the page cache.</param>
     /// <exception cref="StoreException"><see cref="ErrorCode.DiskFull"/>, or <see cref="ErrorCode.Unavailable"/> if it is draining or has failed.</exception>
-    ICopyWriter BeginCopy(CopyName copy, BlockShape block);
+    ICopyWriter BeginCopy(CopyName copy, BlockShape block, bool isCached = false);
 
     /// <summary>Reads consecutive frames without verifying them. A frame that cannot be read gets the length 0, which no verification accepts.</summary>
     /// <param name="copy">The copy.</param>

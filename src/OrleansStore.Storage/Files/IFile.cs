@@ -33,6 +33,11 @@ public interface IFile : IAsyncDisposable
     /// </summary>
     ValueTask SyncAsync();
 
+    /// <summary>Lets later writes of whole, aligned pages bypass the page cache where that is possible. No read may overlap such a write.</summary>
+    internal void BypassCache()
+    {
+    }
+
     /// <summary>Asks the operating system to forget its cached pages of the file, so that the next read reaches the device. It may decline.</summary>
     internal void DropCache()
     {

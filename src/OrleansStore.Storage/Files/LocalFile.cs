@@ -4,6 +4,8 @@ namespace OrleansStore.Storage.Files;
 
 internal sealed class LocalFile(string path, SafeFileHandle handle) : IFile, IBlockingFile
 {
+    private bool _bypassesCache;
+
     public string Path => path;
 
     public ValueTask<long> GetLengthAsync() => ValueTask.FromResult(GetLength());
@@ -33,7 +35,10 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IFile, IBl
     {
         try
         {
-            RandomAccess.Write(handle, data.Span, offset);
+            if (!_bypassesCache || !NativeCache.TryWriteDirectly(handle, data.Span, offset))
+            {
+                RandomAccess.Write(handle, data.Span, offset);
+            }
         }
         catch (IOException reason) when (DiskFullException.IsReasonOf(reason))
         {
@@ -62,6 +67,8 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IFile, IBl
         NativeSync.SyncFile(handle, path);
         return ValueTask.CompletedTask;
     }
+
+    public void BypassCache() => _bypassesCache = true;
 
     public void DropCache() => NativeCache.Drop(handle);
 

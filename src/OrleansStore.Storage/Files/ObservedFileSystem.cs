@@ -93,6 +93,8 @@ internal sealed class ObservedFileSystem(IBlockingFileSystem files, DiskActivity
             await file.SyncAsync();
         }
 
+        public void BypassCache() => file.BypassCache();
+
         public void DropCache() => file.DropCache();
 
         public ValueTask DisposeAsync() => file.DisposeAsync();

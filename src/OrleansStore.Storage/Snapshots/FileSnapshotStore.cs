@@ -95,7 +95,7 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         BucketId bucket, Revision revision, SnapshotMetadata metadata, ulong tableMark, long expectedBytes, SpaceUse use)
     {
         var header = new SnapshotHeader(_storeId, bucket, revision, metadata, tableMark);
-        return new SnapshotWriter(this, await CreateTemporaryAsync(bucket, revision, expectedBytes, use), header);
+        return new SnapshotWriter(this, await CreateTemporaryAsync(bucket, revision, expectedBytes, use), header, expectedBytes);
     }
 
     internal ValueTask<IFile> CreateTemporaryAsync(BucketId bucket, Revision revision, long expectedBytes, SpaceUse use)

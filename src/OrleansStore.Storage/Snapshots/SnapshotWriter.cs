@@ -7,12 +7,16 @@ namespace OrleansStore.Storage.Snapshots;
 /// <summary>Writes a snapshot to a staged file, and on commit passes it to the store to make it current.</summary>
 internal sealed class SnapshotWriter : ISnapshotWriter
 {
+    // A snapshot is seldom read. A small one stays in the page cache all the same, because a bucket that wakes waits for it.
+    private const long MinUncachedBytes = 4 << 20;
+
     private readonly ISnapshotStaging _store;
     private readonly IFile _file;
     private readonly SnapshotHeader _header;
     private readonly byte[] _headerBytes;
     private readonly uint _seed;
     private readonly byte[] _block = new byte[SnapshotBlocks.HeadBytes + SnapshotBlocks.MaxContentBytes];
+    private readonly PageAppender? _appender;
     private int _contentBytes;
     private long _position;
     private uint _fileChecksum;
@@ -20,13 +24,18 @@ internal sealed class SnapshotWriter : ISnapshotWriter
     private long _totalContentBytes;
     private bool _isFinished;
 
-    public SnapshotWriter(ISnapshotStaging store, IFile file, SnapshotHeader header)
+    public SnapshotWriter(ISnapshotStaging store, IFile file, SnapshotHeader header, long expectedBytes = 0)
     {
         _store = store;
         _file = file;
         _header = header;
         _headerBytes = header.Encode();
         _seed = BinaryPrimitives.ReadUInt32LittleEndian(_headerBytes.AsSpan(_headerBytes.Length - sizeof(uint)));
+        if (expectedBytes >= MinUncachedBytes)
+        {
+            file.BypassCache();
+            _appender = new PageAppender((position, pages) => store.WriteAsync(file, position, pages));
+        }
     }
 
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
@@ -58,6 +67,7 @@ internal sealed class SnapshotWriter : ISnapshotWriter
         var footer = new byte[SnapshotBlocks.FooterBytes];
         SnapshotBlocks.WriteFooter(footer, _seed, _blocks, _totalContentBytes, _fileChecksum);
         await PutAsync(footer);
+        await (_appender?.FinishAsync() ?? default);
         _isFinished = true;
         return await _store.SwitchAsync(_file, _header.Describe(_position));
     }
@@ -85,7 +95,7 @@ internal sealed class SnapshotWriter : ISnapshotWriter
 
     private async ValueTask PutAsync(ReadOnlyMemory<byte> bytes)
     {
-        await _store.WriteAsync(_file, _position, bytes);
+        await (_appender?.AppendAsync(bytes, followingBytes: MinUncachedBytes) ?? _store.WriteAsync(_file, _position, bytes));
         _position += bytes.Length;
         _fileChecksum = Crc32C.Append(_fileChecksum, bytes.Span);
     }

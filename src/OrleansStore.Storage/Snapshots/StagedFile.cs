@@ -23,6 +23,8 @@ internal sealed class StagedFile(IFile file, SpaceAccount.Reservation space) : I
 
     public ValueTask SyncAsync() => file.SyncAsync();
 
+    public void BypassCache() => file.BypassCache();
+
     public ValueTask DisposeAsync()
     {
         space.Dispose();

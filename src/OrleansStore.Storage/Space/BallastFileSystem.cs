@@ -67,6 +67,8 @@ internal sealed class BallastFileSystem(IBlockingFileSystem files, Ballast balla
 
         public ValueTask SyncAsync() => file.SyncAsync();
 
+        public void BypassCache() => file.BypassCache();
+
         public void DropCache() => file.DropCache();
 
         public ValueTask DisposeAsync() => file.DisposeAsync();

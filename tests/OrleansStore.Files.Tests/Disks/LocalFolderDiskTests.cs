@@ -31,6 +31,31 @@ public sealed class LocalFolderDiskTests : IAsyncLifetime
     [Fact]
     public Task Disk_MovesADamagedCopyAsItIs() => MovesADamagedCopyAsItIsAsync(_disk);
 
+    [Theory]
+    [InlineData(1 << 20, 1)]
+    [InlineData(3_000_001, 7)]
+    [InlineData(FileLimits.MaxBlockBytes, 1000)]
+    public async Task UncachedCopy_HasTheBytesOfACachedOne_HoweverItsFramesArrive(int length, int maxFramesAtOnce)
+    {
+        using var pool = NewPool();
+        using var block = TestBlocks.Encode(pool, [.. TestBlocks.Text(300_000), .. TestBlocks.Noise(length - 300_000)]);
+        var (layout, random) = (new FolderLayout($"{_root}/blocks"), new Random(length));
+        await _disk.StoreAsync(NameOf(1), block, None);
+
+        await using (var writer = _disk.BeginCopy(NameOf(2), block.Shape, isCached: false))
+        {
+            var rest = block.Frames;
+            for (int count; (count = 1 + random.Next(maxFramesAtOnce)) < rest.Length; rest = rest[count..])
+            {
+                await writer.WriteAsync(rest[..count], None);
+            }
+
+            await writer.CommitAsync(rest, None);
+        }
+
+        Assert.Equal(await File.ReadAllBytesAsync(layout.PathOf(NameOf(1))), await File.ReadAllBytesAsync(layout.PathOf(NameOf(2))));
+    }
+
     [Fact]
     public async Task ManyWriters_AllSucceed()
     {

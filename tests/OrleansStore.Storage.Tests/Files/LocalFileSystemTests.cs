@@ -41,11 +41,20 @@ public sealed class LocalFileSystemTests : IDisposable
             Assert.Equal(AppendStatus.Queued, log.TryAppend(new LogAppend { Entries = new[] { entry } }, token: round));
             await acknowledged.Task;
 
+            // The second snapshot is large enough to bypass the page cache.
+            var content = new Prng(round).NextBytes(round == 2 ? 5_000_000 : 100);
             await using var writer = await storage.Snapshots.CreateAsync(
                 bucket, new Revision(round), new SnapshotMetadata(new LogIndex(round), new Term(1), GroupConfig.Create([ReplicaId.Create(1, 1)])),
-                CancellationToken.None);
-            await writer.WriteAsync(new byte[100], CancellationToken.None);
-            await writer.CommitAsync();
+                content.Length, CancellationToken.None);
+            await writer.WriteAsync(content, CancellationToken.None);
+            await using var reader = await storage.Snapshots.OpenAsync(await writer.CommitAsync(), CancellationToken.None);
+            var (stored, length) = (new byte[content.Length + StorageOptions.SnapshotBlockBytes], 0);
+            while (await reader.ReadAsync(stored.AsMemory(length), CancellationToken.None) is > 0 and var count)
+            {
+                length += count;
+            }
+
+            Assert.Equal(content, stored[..length]);
             Assert.Equal(DiskSpaceState.Ample, storage.Space);
         }
 
@@ -157,6 +166,33 @@ public sealed class LocalFileSystemTests : IDisposable
 
         var failure = await Assert.ThrowsAsync<IOException>(async () => await file.SyncAsync());
         Assert.Contains("/dev/null", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact, Trait("Category", "Unit")]
+    public async Task UncachedWrite_GoesThroughTheCache_WhenItsAlignmentIsRefused()
+    {
+        var data = new Prng(3).NextBytes(10_001);
+        byte[] shifted = [0, .. data];
+        await using (var file = await new LocalFileSystem().OpenAsync(_root + "/file", FileOpenMode.Create))
+        {
+            // The address of the page is odd, and the second write is not a whole page.
+            file.BypassCache();
+            await file.WriteAsync(NativeCache.PageBytes, shifted.AsMemory(1 + NativeCache.PageBytes, NativeCache.PageBytes));
+            await file.WriteAsync(2 * NativeCache.PageBytes, data.AsMemory(2 * NativeCache.PageBytes));
+            await file.WriteAsync(0, data.AsMemory(0, NativeCache.PageBytes));
+        }
+
+        Assert.Equal(data, await File.ReadAllBytesAsync(_root + "/file"));
+    }
+
+    [LinuxFact, Trait("Category", "Unit")]
+    public async Task UncachedWrite_StillReportsAFullDisk_WhenTheFileHasNoDirectIO()
+    {
+        using var device = File.OpenHandle("/dev/full", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        await using var file = new LocalFile("/dev/full", device);
+        file.BypassCache();
+
+        await Assert.ThrowsAsync<DiskFullException>(async () => await file.WriteAsync(0, new byte[NativeCache.PageBytes]));
     }
 
     [Fact, Trait("Category", "Unit")]
