@@ -29,14 +29,10 @@ internal sealed class GatewaySockets(IConnectionListenerFactory original, IServi
         }
 
         var sockets = services.GetRequiredService<IOptions<SocketConnectionOptions>>().Value;
-        var options = new SocketTransportOptions
-        {
-            MaxReadBufferSize = BufferBytes,
-            MaxWriteBufferSize = BufferBytes,
-            IOQueueCount = sockets.IOQueueCount,
-            NoDelay = sockets.NoDelay,
-            CreateBoundListenSocket = address => Bind(address, sockets),
-        };
+        var options = await LargeBuffers.CreateSocketOptionsAsync();
+        (options.MaxReadBufferSize, options.MaxWriteBufferSize) = (BufferBytes, BufferBytes);
+        (options.IOQueueCount, options.NoDelay) = (sockets.IOQueueCount, sockets.NoDelay);
+        options.CreateBoundListenSocket = address => Bind(address, sockets);
         var transport = new SocketTransportFactory(Options.Create(options), services.GetRequiredService<ILoggerFactory>());
         return new Listener(await transport.BindAsync(endpoint, cancellationToken));
     }
