@@ -14,10 +14,15 @@ internal sealed class HistoryLog
     // The memory of an event in its chunk, and of the array header of its previous record.
     private const int EventBytes = 64;
 
+    private const int MaxRecentChunks = 8;
+
     private HistoryChunk _first;
     private HistoryChunk _last;
     private int _offset;
     private long _era = 1;
+
+    // A chunk near the end, and the number of chunks that follow it. Invariant: none of its events was dropped.
+    private (HistoryChunk? Chunk, int Following) _recent;
 
     // The number of events and runs in the chunks.
     private int _slots;
@@ -68,9 +73,12 @@ internal sealed class HistoryLog
         return Current;
     }
 
-    /// <summary>As <see cref="HistoryView.From"/>. A watch reads the latest revision after each write, so this finds it without passing all chunks.</summary>
-    public IEnumerable<ChangeEvent> From(Revision revision, int skip = 0) =>
-        (_last != _first && _last[0].Revision < revision ? new HistoryView(_last, 0, _last.Count, _last.Count, Compacted) : Current).From(revision, skip);
+    /// <summary>As <see cref="HistoryView.From"/>. A watch reads the latest revisions all the time, so this finds them without passing all chunks.</summary>
+    public IEnumerable<ChangeEvent> From(Revision revision, int skip = 0)
+    {
+        var slots = (_recent.Following * HistoryChunk.Capacity) + _last.Count;
+        return (_recent.Chunk is { } chunk && chunk[0].Revision < revision ? new HistoryView(chunk, 0, slots, slots, Compacted) : Current).From(revision, skip);
+    }
 
     /// <summary>Returns a copy that any thread may read, and that must not be changed.</summary>
     public HistoryLog Freeze()
@@ -103,6 +111,12 @@ internal sealed class HistoryLog
         if (_last.Count == HistoryChunk.Capacity)
         {
             _last = _last.Next = new HistoryChunk(_era, HistoryChunk.Capacity);
+            _recent = _recent switch
+            {
+                (null, _) => (_last, 0),
+                (var chunk, MaxRecentChunks) => (chunk.Next, MaxRecentChunks),
+                var (chunk, following) => (chunk, following + 1),
+            };
         }
 
         _last.Add(change);
@@ -271,6 +285,7 @@ internal sealed class HistoryLog
 
     private void FreeFirst()
     {
+        _recent = _recent.Chunk == _first ? default : _recent;
         CountSlot(_first[_offset], -1);
         LastRuns = _first[_offset].Run is { } run ? LastRuns.Remove(run) : LastRuns;
 
