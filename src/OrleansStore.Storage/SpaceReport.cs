@@ -20,8 +20,12 @@ public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBy
     /// <inheritdoc cref="DiskSpace.BallastBytes"/>
     internal long BallastBytes { get; init; }
 
+    /// <summary>The space for replacing the files that hold the topology. Those writes are never refused, so every use must leave it free.</summary>
+    internal long ReplacementBytes { get; init; }
+
     /// <inheritdoc cref="SpaceLevels.NearlyExhausted"/>
     internal bool IsNearlyExhausted => AvailableBytes < SpaceLevels.NearlyExhausted(MinReserveBytes);
 
-    internal long SpaceFor(SpaceUse use) => AvailableBytes + (use >= SpaceUse.Relief ? BallastBytes : 0) - SpaceLevels.Of(use, MinReserveBytes);
+    internal long SpaceFor(SpaceUse use) =>
+        AvailableBytes + (use >= SpaceUse.Relief ? BallastBytes : 0) - SpaceLevels.Of(use, MinReserveBytes) - ReplacementBytes;
 }

@@ -18,6 +18,6 @@ internal enum SpaceUse
     /// <summary>The small entries that elect a leader or move a bucket.</summary>
     Membership,
 
-    /// <summary>The snapshot by which a replica drops its records after a move. The rest is for votes, compactions and the topology.</summary>
+    /// <summary>The snapshot by which a replica drops its records after a move. The rest is for votes and compactions.</summary>
     Release,
 }

@@ -7,8 +7,8 @@ namespace OrleansStore.Datacenters.Identity;
 /// <summary>Stores the cluster bootstrap (formation) state in a data folder, as <c>formation.bin</c> next to the storage's <c>store.json</c>.</summary>
 internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folder) : IFormationStorage
 {
-    private readonly FormationFile _file = new(files, folder.Path);
-    private readonly HistoryFile _history = new(files, folder.Path);
+    private readonly FormationFile _file = new(files, folder);
+    private readonly HistoryFile _history = new(files, folder);
     private readonly Lock _gate = new();
     private Task _writing = Task.CompletedTask;
     private bool _isClosed;

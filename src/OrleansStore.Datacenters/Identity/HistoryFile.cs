@@ -1,9 +1,10 @@
 using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Folders;
 
 namespace OrleansStore.Datacenters.Identity;
 
 /// <summary>Reads and replaces <c>history.bin</c> in a data folder that this process has locked.</summary>
-internal sealed class HistoryFile(IFileSystem files, string folder)
+internal sealed class HistoryFile(IFileSystem files, DataFolder folder)
 {
     private readonly SmallFile _file = new(files, folder, RestoreHistory.FileName, RestoreHistory.MaxBytes);
 

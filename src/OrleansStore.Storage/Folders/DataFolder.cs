@@ -34,6 +34,7 @@ public sealed partial class DataFolder : IAsyncDisposable
     private bool _hasKeyring;
     private bool _isIdentityEncrypted;
     private Keyring? _keyring;
+    private long _replacementBytes;
 
     private DataFolder(IFileSystem files, string path, IAsyncDisposable folderLock, DiskActivity? activity)
     {
@@ -62,6 +63,9 @@ public sealed partial class DataFolder : IAsyncDisposable
 
     /// <summary>Whether its files count against the process's limit of open files.</summary>
     internal bool IsLocal { get; }
+
+    /// <inheritdoc cref="SpaceReport.ReplacementBytes"/>
+    internal long ReplacementBytes => Volatile.Read(ref _replacementBytes);
 
     internal string LogDirectory => FilePath.Join(Path, LogName);
 
@@ -130,6 +134,10 @@ public sealed partial class DataFolder : IAsyncDisposable
         await FinishMovingOutdatedAsync();
         Identity = null;
     }
+
+    /// <summary>Keeps the space for the next version of a file of this size free of all admitted writes. One such file is replaced at a time.</summary>
+    /// <remarks>It keeps twice the size, because the file may grow while an admitted write is in flight.</remarks>
+    internal void KeepSpaceToReplace(long bytes) => Volatile.Write(ref _replacementBytes, Math.Max(_replacementBytes, 2 * bytes));
 
     /// <summary>Returns whether encryption has been turned on. It needs no key.</summary>
     internal ValueTask<bool> IsEncryptedAsync() => ValueTask.FromResult(_hasKeyring || _isIdentityEncrypted);

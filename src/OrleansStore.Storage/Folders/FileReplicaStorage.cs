@@ -109,7 +109,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
 
         var keyring = await folder.StartEncryptingAsync(identity);
         var (segments, snapshotFiles) = keyring is null ? default : (new LogEncryption(keyring), new EncryptedFileSystem(folder.Files, keyring));
-        var space = new SpaceAccount(folder.Files, folder.LogDirectory, options, time, folder.Ballast);
+        var space = new SpaceAccount(folder.Files, folder.LogDirectory, options, time, folder.Ballast) { ReplacementBytes = () => folder.ReplacementBytes };
         var log = await WriteAheadLog.OpenAsync(
             new LogEnvironment(folder.Files, folder.LogDirectory, identity, options, scheduler, time, completions, segments), space);
         TableStore? tables = null;

@@ -34,13 +34,16 @@ internal sealed class SpaceAccount(IFileSystem files, string directory, StorageO
     /// <summary>Null if the file system cannot allocate space.</summary>
     public Ballast? Ballast => ballast;
 
+    /// <inheritdoc cref="SpaceReport.ReplacementBytes"/>
+    public Func<long> ReplacementBytes { private get; init; } = static () => 0;
+
     /// <summary>The result of the last measurement.</summary>
     public SpaceReport Report
     {
         get
         {
             using var scope = _gate.EnterScope();
-            return _monitor.Report;
+            return _monitor.Report with { ReplacementBytes = ReplacementBytes() };
         }
     }
 
@@ -77,7 +80,7 @@ internal sealed class SpaceAccount(IFileSystem files, string directory, StorageO
     public long SpaceFor(SpaceUse use)
     {
         using var scope = _gate.EnterScope();
-        var free = _monitor.Report.SpaceFor(use) - UnmeasuredBytes - _admittedBytes;
+        var free = Report.SpaceFor(use) - UnmeasuredBytes - _admittedBytes;
         if (use == SpaceUse.Entries && _state != DiskSpaceState.Low)
         {
             // A silo that reports no shortage keeps its leaders, so an estimate must not stall its log.
@@ -124,7 +127,7 @@ internal sealed class SpaceAccount(IFileSystem files, string directory, StorageO
         long spareBytes;
         lock (_gate)
         {
-            spareBytes = _monitor.Report.SpaceFor(SpaceUse.Split) - UnmeasuredBytes - Math.Max(_admittedBytes, bytes.Length);
+            spareBytes = Report.SpaceFor(SpaceUse.Split) - UnmeasuredBytes - Math.Max(_admittedBytes, bytes.Length);
         }
 
         ballast?.MakeWay(bytes.Length, spareBytes);
