@@ -41,6 +41,10 @@ if [ -z "${SIMULATE_COMMAND:-}" ]; then
   dotnet build "$project" -c Release -v quiet >"$log" 2>&1 || { cat "$log" >&2; exit 2; }
 fi
 
+# Seeds reach new code all the time, which would keep postponing the optimization of hot code. They also leave much short-lived garbage, and only a variable
+# can size the youngest generation: 128 MiB, in hexadecimal. seeds.runsettings has the same settings.
+export DOTNET_TC_CallCountingDelayMs=0 DOTNET_GCgen0size=8000000
+
 # One batch; its output goes to the log. Where SIMULATE_COMMAND is set, that runs instead: the script's own tests do so.
 run_batch() {
   if [ -n "${SIMULATE_COMMAND:-}" ]; then

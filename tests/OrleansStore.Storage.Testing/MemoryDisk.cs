@@ -373,8 +373,9 @@ public sealed class MemoryDisk : IAllocatingFileSystem
     private static long SizeOf(MemoryFolder folder)
     {
         var bytes = 0L;
-        foreach (var node in folder.Current.Values)
+        for (var i = 0; i < folder.Current.Count; i++)
         {
+            var node = folder.Current.GetValueAtIndex(i);
             bytes += node is MemoryFolder inner ? SizeOf(inner) : ((MemoryInode)node).Current.Length;
         }
 

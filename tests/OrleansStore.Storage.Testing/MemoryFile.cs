@@ -1,3 +1,4 @@
+using System.Buffers;
 using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Testing;
@@ -17,9 +18,10 @@ internal sealed class MemoryFile(MemoryDisk disk, string path, MemoryInode inode
 
     public int Read(long offset, Span<byte> buffer)
     {
-        var bytes = new byte[buffer.Length];
-        var count = disk.Read(path, bytes.Length, () => Copy(offset, bytes));
-        bytes.CopyTo(buffer);
+        using var owner = MemoryPool<byte>.Shared.Rent(buffer.Length);
+        var bytes = owner.Memory[..buffer.Length];
+        var count = disk.Read(path, bytes.Length, () => Copy(offset, bytes.Span));
+        bytes.Span[..count].CopyTo(buffer);
         return count;
     }
 

@@ -4,9 +4,9 @@ namespace OrleansStore.Storage.Testing;
 internal sealed class MemoryFolder : MemoryNode
 {
     private readonly List<Change> _unsynced = [];
-    private SortedDictionary<string, MemoryNode> _durable = new(StringComparer.Ordinal);
+    private SortedList<string, MemoryNode> _durable = new(StringComparer.Ordinal);
 
-    public SortedDictionary<string, MemoryNode> Current { get; private set; } = new(StringComparer.Ordinal);
+    public SortedList<string, MemoryNode> Current { get; private set; } = new(StringComparer.Ordinal);
 
     public void Add(string name, MemoryNode node) => Apply(new Change(Removed: null, name, node));
 
@@ -58,7 +58,7 @@ internal sealed class MemoryFolder : MemoryNode
 
     private readonly record struct Change(string? Removed, string? Added, MemoryNode? Node)
     {
-        public void ApplyTo(SortedDictionary<string, MemoryNode> names)
+        public void ApplyTo(SortedList<string, MemoryNode> names)
         {
             if (Removed is not null)
             {
