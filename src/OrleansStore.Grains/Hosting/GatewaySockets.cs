@@ -29,7 +29,7 @@ internal sealed class GatewaySockets(IConnectionListenerFactory original, IServi
         }
 
         var sockets = services.GetRequiredService<IOptions<SocketConnectionOptions>>().Value;
-        var options = await LargeBuffers.CreateSocketOptionsAsync();
+        var options = await GatewayBuffers.CreateSocketOptionsAsync();
         (options.MaxReadBufferSize, options.MaxWriteBufferSize) = (BufferBytes, BufferBytes);
         (options.IOQueueCount, options.NoDelay) = (sockets.IOQueueCount, sockets.NoDelay);
         options.CreateBoundListenSocket = address => Bind(address, sockets);

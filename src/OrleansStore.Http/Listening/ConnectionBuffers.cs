@@ -1,26 +1,22 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Connections;
+using OrleansStore.Service.Memory;
 
 namespace OrleansStore.Http.Listening;
 
 /// <summary>The buffers of the connections of one server. It keeps a bounded number of free ones. Safe for concurrent use.</summary>
 /// <remarks>
-/// Kestrel's own pools keep their peak for many minutes, and those of four fronts can fill a small heap. Kestrel fills one buffer with each system call, so
-/// half of the memory is in large buffers. Small ones are lent when those are all in use.
+/// Kestrel's own pools keep their peak for many minutes, and those of four fronts can fill a small heap. Half of the memory is in large buffers, and small
+/// ones are lent when those are all in use.
 /// </remarks>
 internal sealed class ConnectionBuffers(long maxFreeBytes) : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
     private const int BlockBytes = 4096;
-    private const int LargeBlockBytes = 64 << 10;
 
     private readonly ConcurrentQueue<Block> _free = new();
-    private readonly ConcurrentQueue<LargeBlock> _freeLarge = new();
+    private readonly LargeBuffers _large = new(maxFreeBytes / 2);
     private long _freeBytes;
-
-    // The large buffers that exist, whether they are free or lent. Concurrent callers may exceed the limit by one each.
-    private long _largeBytes;
 
     public override int MaxBufferSize => BlockBytes;
 
@@ -32,7 +28,7 @@ internal sealed class ConnectionBuffers(long maxFreeBytes) : MemoryPool<byte>, I
 
         // An account pays for a whole buffer, however little it holds.
         var account = ReadAheadAccount.Current;
-        if (account is null && TryRentLarge() is { } large)
+        if (account is null && _large.TryRent() is { } large)
         {
             return large;
         }
@@ -53,9 +49,6 @@ internal sealed class ConnectionBuffers(long maxFreeBytes) : MemoryPool<byte>, I
         // The listeners share this pool, and it holds only managed memory.
     }
 
-    private LargeBlock? TryRentLarge() =>
-        _freeLarge.TryDequeue(out var block) ? block : Volatile.Read(ref _largeBytes) < maxFreeBytes / 2 ? new LargeBlock(this) : null;
-
     private void Return(Block block)
     {
         block.Account?.Add(-BlockBytes);
@@ -74,25 +67,5 @@ internal sealed class ConnectionBuffers(long maxFreeBytes) : MemoryPool<byte>, I
         public ReadAheadAccount? Account { get; set; }
 
         public void Dispose() => pool.Return(this);
-    }
-
-    private sealed class LargeBlock : IMemoryOwner<byte>
-    {
-        private readonly ConnectionBuffers _pool;
-
-        public LargeBlock(ConnectionBuffers pool)
-        {
-            _pool = pool;
-            Interlocked.Add(ref pool._largeBytes, LargeBlockBytes);
-            Memory = GC.AllocateUninitializedArray<byte>(LargeBlockBytes, pinned: true);
-        }
-
-        // An aborted connection may leave its buffers to the garbage collector.
-        ~LargeBlock() => Interlocked.Add(ref _pool._largeBytes, -LargeBlockBytes);
-
-        public Memory<byte> Memory { get; }
-
-        [SuppressMessage("Usage", "CA1816", Justification = "The buffer is lent again, so it still needs its finalizer.")]
-        public void Dispose() => _pool._freeLarge.Enqueue(this);
     }
 }

@@ -5,29 +5,32 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using OrleansStore.Service.Memory;
 
 namespace OrleansStore.Grains.Hosting;
 
-/// <summary>The buffers of the gateway port. Kestrel fills one with each system call, and its own have only 4 KiB. An idle connection holds none.</summary>
-internal sealed class LargeBuffers : MemoryPool<byte>, IMemoryPoolFactory<byte>
+/// <summary>The buffers of the gateway port. They are large while enough of those are free, because the blocks of files arrive there.</summary>
+internal sealed class GatewayBuffers : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
-    public override int MaxBufferSize => 64 << 10;
+    private readonly LargeBuffers _large = new(128 * MemoryPlan.OfProcess(configuredBytes: null).OutputBufferBytes);
+
+    public override int MaxBufferSize => LargeBuffers.BufferBytes;
 
     /// <summary>Returns options that use these buffers. Kestrel takes a pool only from the services of a web host.</summary>
     public static async ValueTask<SocketTransportOptions> CreateSocketOptionsAsync()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.UseSockets();
-        await using var services = builder.Services.AddSingleton<IMemoryPoolFactory<byte>, LargeBuffers>().BuildServiceProvider();
+        await using var services = builder.Services.AddSingleton<IMemoryPoolFactory<byte>, GatewayBuffers>().BuildServiceProvider();
         return services.GetRequiredService<IOptions<SocketTransportOptions>>().Value;
     }
 
     public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
 
-    public override IMemoryOwner<byte> Rent(int minBufferSize = -1) => Shared.Rent(Math.Max(minBufferSize, MaxBufferSize));
+    public override IMemoryOwner<byte> Rent(int minBufferSize = -1) => (minBufferSize <= MaxBufferSize ? _large.TryRent() : null) ?? Shared.Rent(minBufferSize);
 
     protected override void Dispose(bool disposing)
     {
-        // The buffers belong to the shared pool.
+        // The pool holds only managed memory.
     }
 }
