@@ -79,8 +79,7 @@ internal sealed class FolderCopyWriter(FolderAccess access, FolderShards shards,
             for (var i = 0; i < frames.Length; i++)
             {
                 var bytes = frames.Span[i].Bytes;
-                var followingBytes = (long)(frames.Length - 1 - i) * FrameFormat.MaxBytes;
-                await (_appender?.AppendAsync(bytes, followingBytes) ?? file.WriteAsync(_head.Length + _frameBytes, bytes));
+                await (_appender?.AppendAsync(bytes, hasMore: i < frames.Length - 1) ?? file.WriteAsync(_head.Length + _frameBytes, bytes));
                 _frameBytes += bytes.Length;
                 CopyFile.SetOffset(_head, ++_frameCount, _head.Length + _frameBytes);
             }

@@ -9,7 +9,9 @@ namespace OrleansStore.Storage.Files;
 internal sealed class PageAppender(Func<long, ReadOnlyMemory<byte>, ValueTask> write, int start = 0)
 {
     private const int PageBytes = NativeCache.PageBytes;
-    private const int MaxBufferBytes = 1 << 20;
+
+    // The shared pool keeps a buffer for each thread that writes, so a small heap gets smaller ones.
+    private static readonly int BufferBytes = (int)Math.Clamp(MemoryPlan.OfProcess(configuredBytes: null).LimitBytes >> 10, 128 << 10, 1 << 20);
 
     // The last, incomplete page while no array is rented.
     private readonly byte[] _rest = new byte[PageBytes];
@@ -20,12 +22,12 @@ internal sealed class PageAppender(Func<long, ReadOnlyMemory<byte>, ValueTask> w
 
     /// <summary>Appends bytes, which the caller owns again afterwards.</summary>
     /// <param name="bytes">The bytes.</param>
-    /// <param name="followingBytes">How many more will follow at once. If none do, the appender writes its whole pages and releases its buffer.</param>
-    public async ValueTask AppendAsync(ReadOnlyMemory<byte> bytes, long followingBytes)
+    /// <param name="hasMore">Whether more will follow at once. If not, the appender writes its whole pages and releases its buffer.</param>
+    public async ValueTask AppendAsync(ReadOnlyMemory<byte> bytes, bool hasMore)
     {
         if (_array is null)
         {
-            Rent(bytes.Length + followingBytes);
+            Rent();
         }
 
         do
@@ -34,7 +36,7 @@ internal sealed class PageAppender(Func<long, ReadOnlyMemory<byte>, ValueTask> w
             bytes[..count].CopyTo(_buffer[_gatheredBytes..]);
             bytes = bytes[count..];
             _gatheredBytes += count;
-            if (_gatheredBytes == _buffer.Length || (followingBytes == 0 && _gatheredBytes >= PageBytes))
+            if (_gatheredBytes == _buffer.Length || (!hasMore && _gatheredBytes >= PageBytes))
             {
                 var pages = _buffer[..RoundDown(_gatheredBytes)];
                 await write(_written, pages);
@@ -44,7 +46,7 @@ internal sealed class PageAppender(Func<long, ReadOnlyMemory<byte>, ValueTask> w
         }
         while (!bytes.IsEmpty);
 
-        if (followingBytes == 0)
+        if (!hasMore)
         {
             _buffer[.._gatheredBytes].CopyTo(_rest);
             ArrayPool<byte>.Shared.Return(_array!);
@@ -55,16 +57,16 @@ internal sealed class PageAppender(Func<long, ReadOnlyMemory<byte>, ValueTask> w
     /// <summary>Writes all that was appended. Nothing may be appended afterwards.</summary>
     public async ValueTask FinishAsync()
     {
-        await AppendAsync(default, followingBytes: 0);
+        await AppendAsync(default, hasMore: false);
         await write(_written, _rest.AsMemory(0, _gatheredBytes));
     }
 
     private static int RoundDown(int bytes) => bytes - (bytes % PageBytes);
 
     // Large arrays seldom move, so this one is not pinned. If it does move, its writes go through the cache.
-    private void Rent(long expectedBytes)
+    private void Rent()
     {
-        _array = ArrayPool<byte>.Shared.Rent((int)Math.Min(expectedBytes + (3 * PageBytes), MaxBufferBytes));
+        _array = ArrayPool<byte>.Shared.Rent(BufferBytes);
         var skipped = (int)(-Marshal.UnsafeAddrOfPinnedArrayElement(_array, 0) & (PageBytes - 1));
         _buffer = _array.AsMemory(skipped, RoundDown(_array.Length - skipped));
         _rest.AsSpan(0, _gatheredBytes).CopyTo(_buffer.Span);

@@ -95,7 +95,7 @@ internal sealed class SnapshotWriter : ISnapshotWriter
 
     private async ValueTask PutAsync(ReadOnlyMemory<byte> bytes)
     {
-        await (_appender?.AppendAsync(bytes, followingBytes: MinUncachedBytes) ?? _store.WriteAsync(_file, _position, bytes));
+        await (_appender?.AppendAsync(bytes, hasMore: true) ?? _store.WriteAsync(_file, _position, bytes));
         _position += bytes.Length;
         _fileChecksum = Crc32C.Append(_fileChecksum, bytes.Span);
     }

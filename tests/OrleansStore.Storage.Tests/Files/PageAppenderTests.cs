@@ -23,9 +23,8 @@ public sealed class PageAppenderTests
 
             for (var rest = data.AsMemory(); !rest.IsEmpty;)
             {
-                // The number of following bytes is only an estimate.
                 var count = random.Next(Math.Min(rest.Length, data.Length / 2) + 2) % (rest.Length + 1);
-                await appender.AppendAsync(rest[..count], followingBytes: random.Next(3) * random.Next(100_000));
+                await appender.AppendAsync(rest[..count], hasMore: random.Next(3) > 0);
                 rest = rest[count..];
             }
 
