@@ -85,6 +85,41 @@ public sealed class QueueTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task CancelAll_StopsAfterTheRunningRequest_WhenItsDialogIsClosed()
+    {
+        var jobs = Enumerable.Range(0, 300).Select(number => $"/v1/kv/many/@queue/waiting/20200101T000000.0000000Z-{number}");
+        await Parallel.ForEachAsync(jobs, async (path, _) => await console.ChangeAsync("PUT", path, """{"value":1}"""));
+        await using var tab = await console.OpenAsync("queues?name=many&state=due");
+        var (sent, closed) = (new TaskCompletionSource(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        await tab.Page.RouteAsync(url => new Uri(url).Segments is [.., "cancel"], async route =>
+        {
+            sent.TrySetResult();
+            await closed.Task;
+            await route.ContinueAsync();
+        });
+
+        await tab.ClickAsync("Cancel all");
+        await tab.Button("Cancel all due jobs").ClickAsync();
+        await sent.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await tab.Dialog.GetByRole(AriaRole.Button, new() { Name = "Cancel", Exact = true }).ClickAsync();
+        await Expect(tab.Page.Locator("dialog")).ToHaveCountAsync(0);
+        closed.SetResult();
+
+        await Expect(tab.Field("Counts")).ToContainTextAsync("Due44Delayed0");
+    }
+
+    [BrowserFact]
+    public async Task List_ShowsAllQueues_WhenABrowserCannotAddressOne()
+    {
+        await console.ChangeAsync("PUT", "/v1/kv/.%2F@queue/waiting/20200101T000000.0000000Z-1", """{"value":1}""");
+        await console.ChangeAsync("POST", "/v1/queues/.dotted/jobs", """{"value":1}""");
+
+        await using var tab = await console.OpenAsync("queues?prefix=.");
+
+        await Expect(tab.Main.Locator("tbody tr")).ToHaveTextAsync([new Regex(@"^\.unknown"), new Regex(@"^\.dotted1000")]);
+    }
+
+    [BrowserFact]
     public async Task Changes_AreOffered_OnlyWithTheRightToWriteTheQueue()
     {
         await AddDeadJobAsync("/v1/queues/team%2Fown", "mine", "no paper");

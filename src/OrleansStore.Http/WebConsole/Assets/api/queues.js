@@ -20,14 +20,14 @@ export const jobPages = (keyspace, queue, state, signal) => pagesOf(`${pathOf(ke
 
 export const schedulePages = (keyspace, queue, signal) => pagesOf(`${pathOf(keyspace, queue)}/schedules`, {}, signal);
 
-export const countJobs = (keyspace, queue, signal) => get(pathOf(keyspace, queue), {}, signal);
+export const countJobs = async (keyspace, queue, signal) => get(pathOf(keyspace, queue), {}, signal);
 
-/** Retries or cancels the job with a `key`, or all jobs of a `state`. Reports the number of changed jobs after each page. */
-export async function changeJobs(keyspace, queue, action, selection, onChanged) {
+/** Retries or cancels the job with a `key`, or all jobs of a `state`. Reports the number of changed jobs after each page, until `signal` aborts. */
+export async function changeJobs(keyspace, queue, action, selection, onChanged, signal) {
   let through;
   do {
     const page = await call('POST', `${pathOf(keyspace, queue)}/${action}`, { json: { ...selection, through } });
     onChanged(page.count);
     through = page.through;
-  } while (through);
+  } while (through && !signal.aborted);
 }

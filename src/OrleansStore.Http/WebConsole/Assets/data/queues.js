@@ -75,9 +75,9 @@ function jobsCard(keyspace, name, state, signal, refreshCounts) {
     const subject = job ? 'the job' : `all ${state} jobs`;
     const text = job ? ['This is ', code(idOf(job)), `. ${effect}`] : ['This applies to each one in ', label(name), `, even if it is not shown. ${effect}`];
     let [changed, wasSent] = [0, false];
-    const submit = () => {
+    const submit = closed => {
       wasSent = true;
-      return changeJobs(keyspace, name, action, job ? { key: job.key } : { state }, more => { changed += more; });
+      return changeJobs(keyspace, name, action, job ? { key: job.key } : { state }, more => { changed += more; }, closed);
     };
     if (await confirm({ title: `${verb} ${subject}?`, text, action: `${verb} ${subject}`, submit }) || changed > 0) {
       toast(`${done} ${count(changed, 'job')}.`);

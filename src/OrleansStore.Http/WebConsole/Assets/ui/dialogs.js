@@ -10,7 +10,7 @@ export function openDialog(title, content, kind = '') {
   return dialog;
 }
 
-/** Shows a form in a dialog. Resolves to true once `submit` has succeeded, or to false if the user cancels. */
+/** Shows a form in a dialog. Resolves to true once `submit` has succeeded, or to false if the user cancels. `submit` gets a signal of the closing. */
 export function ask({ title, content, action, submit = () => {}, kind = 'primary', size, startsOnCancel = false }) {
   return new Promise(resolve => {
     const buttons = [
@@ -20,13 +20,17 @@ export function ask({ title, content, action, submit = () => {}, kind = 'primary
 
     // A request cannot be taken back. If the dialog is closed meanwhile, the caller still learns the outcome.
     let running = Promise.resolve(false);
+    const closing = new AbortController();
     const dialog = openDialog(title, form(content, buttons, async () => {
-      const request = Promise.resolve().then(submit);
+      const request = Promise.resolve().then(() => submit(closing.signal));
       running = request.then(() => true, () => false);
       await request;
       dialog.close();
     }), size);
-    dialog.addEventListener('close', () => resolve(running));
+    dialog.addEventListener('close', () => {
+      closing.abort();
+      resolve(running);
+    });
   });
 }
 
@@ -39,12 +43,12 @@ export function confirm({ title, text, action, submit, name }) {
     content: [h('p', {}, text), typed && field(`Type ${name} to confirm`, typed)],
     kind: 'destructive',
     startsOnCancel: !name,
-    submit: () => {
+    submit: closed => {
       if (typed && typed.value !== name) {
         throw new Error(`The text is not ${name}. Nothing was changed.`);
       }
 
-      return submit?.();
+      return submit?.(closed);
     },
   });
 }
