@@ -47,12 +47,12 @@ def key_of(number: int) -> str:
     return f"k/{number // 10:04d}/{number % 10}"
 
 
-def random_value() -> str:
-    return base64.urlsafe_b64encode(random.randbytes(VALUE_BYTES))[:VALUE_BYTES].decode()
+def random_value(size: int = VALUE_BYTES) -> str:
+    return base64.urlsafe_b64encode(random.randbytes(size))[:size].decode()
 
 
-def put(key: str) -> Request:
-    value = random_value()
+def put(key: str, size: int = VALUE_BYTES) -> Request:
+    value = random_value(size)
     return Request(http("PUT", f"kv/{key}", value), "KV/Put", field(1, key) + field(2, value))
 
 
@@ -97,4 +97,5 @@ LOADS = {
         16, lambda number: put(f"w/{random.randrange(1000)}{MARK}{number % 10}"), variants=10_000,
         watchers=Watchers(1000, lambda number: watch(f"w/{number}/"), per_put=1)),
     "watch-same": Load(1, lambda number: put(f"w/all{MARK}{number}"), variants=100, watchers=Watchers(500, lambda _: watch("w/all/"), per_put=500)),
+    "put-100k": Load(16, lambda number: put(f"large/{number}", size=100_000), variants=200),
 }

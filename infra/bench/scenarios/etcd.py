@@ -129,9 +129,10 @@ def compare(name: str, sides: list[Side], args: argparse.Namespace) -> None:
         ratios = [mine.result.rate * mine.delivered / each[0].result.rate for mine, each in zip(own, rounds)]
         rate, p50, p99 = map(statistics.median, zip(*((each.result.rate, each.result.p50, each.result.p99) for each in own)))
         used = statistics.median(each.processor_seconds for each in own)
+        pages = max(int(pathlib.Path(f"/proc/{process.pid}/statm").read_text().split()[1]) for process in side.servers.processes)
         print(
             f"{name:17} {side.name:9} {rate:6.0f}/s  ratio {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})  "
-            f"p50 {p50:6.1f} ms  p99 {p99:6.1f} ms  processor {used * 1e6:6.0f} µs", flush=True)
+            f"p50 {p50:6.1f} ms  p99 {p99:6.1f} ms  processor {used * 1e6:6.0f} µs  resident {pages * resource.getpagesize() >> 20} MiB", flush=True)
 
 
 def main() -> None:

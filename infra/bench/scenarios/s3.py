@@ -1,4 +1,4 @@
-"""Compares files through S3 with SeaweedFS (three copies) and MinIO (one copy).
+"""Compares files through S3 with Garage and SeaweedFS (three copies), and with MinIO (one process with two data shards and one of parity).
 
   infra/bench/run.py s3 [--rounds R] [--systems A,B] [--bin DIR] [--first-port P] [--measure PROGRAM]
 
@@ -6,17 +6,18 @@ The systems take turns on loopback. A turn sends and fetches 256 MiB of random b
 objects of 4 KiB with wrk on 16 connections for 2 s. The first round warms up, and the figures are the medians and ranges of the others.
 All URLs are signed in advance.
 
-Needs curl, wrk, boto3, weed and minio. --bin names a folder with published copies of the server and the command line in silo/ and cli/; by default they are
-published now. --measure runs another program for each turn instead, with the endpoint, the key, the secret and the process ids as arguments.
+Needs curl, wrk, boto3, garage, weed and minio.
+--bin names a folder with published copies of the server and the command line in silo/ and cli/; by default they are published now.
+--measure runs another program for each turn instead, with the endpoint, the key, the secret and the process ids as arguments.
 """
-import argparse, contextlib, filecmp, json, os, pathlib, re, statistics, tempfile
+import argparse, contextlib, filecmp, json, os, pathlib, re, statistics, subprocess, tempfile
 
 os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
 import boto3, botocore.config
 
-from servers import Servers, Store, publish, run
+from servers import Servers, Store, publish, run, until
 
-KEY, SECRET = "benchmark", "benchmark-secret-of-loopback"
+KEY, SECRET = "GK" + "0" * 24, "5" * 64  # Garage accepts only this form.
 LARGE_MIB, SMALL_KEYS = 256, 8_000
 SCRIPT = """
 local urls, sent, method, body = {}, 0
@@ -47,9 +48,33 @@ def start_seaweedfs(port):
     return Servers("seaweedfs", commands, [f"http://127.0.0.1:{port + i}/status" for i in (1, 2, 3, 5)]), port + 5
 
 
+def start_garage(port: int) -> tuple[Servers, int]:
+    commands = [["garage", "-c", f"garage{i}.toml"] for i in range(3)]
+    for i, command in enumerate(commands):
+        settings = {
+            "metadata_dir": f"garage{i}/meta", "data_dir": f"garage{i}/data", "replication_factor": 3, "metadata_fsync": True, "data_fsync": True,
+            "rpc_secret": SECRET, "rpc_bind_addr": f"127.0.0.1:{port + 3 + i}", "rpc_public_addr": f"127.0.0.1:{port + 3 + i}",
+            "s3_api.s3_region": "us-east-1", "s3_api.api_bind_addr": f"127.0.0.1:{port + i}"}
+        pathlib.Path(command[-1]).write_text("".join(f"{name} = {json.dumps(value)}\n" for name, value in settings.items()))
+    with contextlib.ExitStack() as failure:
+        servers = failure.enter_context(contextlib.closing(Servers("garage", [[*each, "server"] for each in commands], [], {"RUST_LOG": "error"})))
+        for i, command in enumerate(commands):
+            until("Garage", lambda: subprocess.run([*command, "status"], capture_output=True).returncode == 0)
+            node = run(*command, "node", "id", "-q")
+            if i > 0:
+                run(*commands[0], "node", "connect", node)
+            run(*commands[0], "layout", "assign", "-z", f"dc{i}", "-c", "20G", node[:16])
+        run(*commands[0], "layout", "apply", "--version", "1")
+        until("a key in Garage", lambda: subprocess.run([*commands[0], "key", "import", "--yes", KEY, SECRET], capture_output=True).returncode == 0)
+        run(*commands[0], "key", "allow", "--create-bucket", KEY)
+        failure.pop_all()
+    return servers, port
+
+
 def start_minio(port):
-    environment = {"MINIO_ROOT_USER": KEY, "MINIO_ROOT_PASSWORD": SECRET, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}
-    command = ["minio", "server", "--quiet", "--address", f"127.0.0.1:{port}", "data-minio"]
+    # MINIO_CI_CD lets the three folders share a device.
+    environment = {"MINIO_ROOT_USER": KEY, "MINIO_ROOT_PASSWORD": SECRET, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off", "MINIO_CI_CD": "1"}
+    command = ["minio", "server", "--quiet", "--address", f"127.0.0.1:{port}", os.path.abspath("data-minio{1...3}")]
     return Servers("minio", [command], [f"http://127.0.0.1:{port}/minio/health/cluster"], environment), port
 
 
@@ -86,7 +111,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=7)
     parser.add_argument("--first-port", type=int, default=15800, help="a multiple of 10")
-    parser.add_argument("--systems", default="three-datacenters,seaweedfs,one-datacenter,minio")
+    parser.add_argument("--systems", default="three-datacenters,garage,seaweedfs,minio", help="there is also one-datacenter")
     for name in ("bin", "measure"):
         parser.add_argument(f"--{name}", type=lambda path: pathlib.Path(path).resolve())
     args = parser.parse_args()
@@ -97,6 +122,7 @@ def main():
             "three-datacenters": lambda: start_store(programs, port, 3),
             "seaweedfs": lambda: start_seaweedfs(port + 40),
             "one-datacenter": lambda: start_store(programs, port + 50, 1),
+            "garage": lambda: start_garage(port + 100),
             "minio": lambda: start_minio(port + 90),
         }
         pathlib.Path("large").write_bytes(os.urandom(LARGE_MIB << 20))
