@@ -54,7 +54,7 @@ public sealed class GrainStore : IStore, ILockSource, ILeaseSource, IForwardingS
         // The router of the caller's own silo gets no message, and limits the bytes itself.
         var retries = new RetryLoop(options, time, LockedRandom.Create());
         _client = new RouterClient(new RouterSource(router, options, time), retries, router is ClusterRouter ? new WriteWindow(retries) : null);
-        _transport = new GrainTransport(this, _client, new ClientSettings(options.JsonOptions, logger ?? NullLogger.Instance));
+        _transport = new GrainTransport(this, _client, new ClientSettings(options.JsonOptions, logger ?? NullLogger.Instance) { KeepsContext = true });
     }
 
     private GrainStore(GrainStore whole, string keyspace)

@@ -15,7 +15,7 @@ public static class GetManyExtensions
 
     private const int MaxConcurrentReads = 16;
 
-    /// <summary>Reads the records of many keys. Over HTTP, one request reads up to 256 of them.</summary>
+    /// <summary>Reads the records of many keys. One request reads up to 256 of them.</summary>
     /// <remarks>Each key is read on its own, so the records need not be from one instant. For a consistent view, read them in a transaction.</remarks>
     /// <param name="store">The store.</param>
     /// <param name="keys">At most <see cref="MaxKeys"/> keys. A key may appear more than once.</param>

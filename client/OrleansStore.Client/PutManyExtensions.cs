@@ -13,7 +13,7 @@ public static class PutManyExtensions
 
     private const int MaxConcurrentPuts = 16;
 
-    /// <summary>Puts many records, each at most once. Over HTTP, up to 128 puts of a bucket share one log entry.</summary>
+    /// <summary>Puts many records, each at most once. Up to 128 puts of a bucket share one log entry.</summary>
     /// <remarks>
     /// The call is not atomic, and the puts have no order. A put that is refused does not stop the others. If the store itself fails, the remaining puts are
     /// not sent.
@@ -40,7 +40,7 @@ public static class PutManyExtensions
     {
         var request = new Request.PutBatch(Check(puts), options ?? new());
         var results = NotNull(store) is IForwardingStore { Transport: { SupportsBatches: true } transport }
-            ? await transport.ExecuteAsync(request, cancellationToken).ConfigureAwait(false)
+            ? await transport.ExecuteAsync(request, cancellationToken).ConfigureAwait(transport.Settings.KeepsContext)
             : new PutResult?[request.Puts.Length];
         var unsent = Array.Find(results, static result => result?.EndsBatch == true)?.ForUnsent();
         var single = new WriteOptions { Timeout = request.Options.Timeout, Seen = request.Options.Seen };

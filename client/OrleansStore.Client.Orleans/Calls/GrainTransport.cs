@@ -14,6 +14,7 @@ namespace OrleansStore.Client.Orleans.Calls;
 internal sealed class GrainTransport(IForwardingStore store, RouterClient client, ClientSettings settings) : ITransport
 {
     private readonly GrainCoordination _coordination = new(store, client);
+    private readonly GrainBatches _batches = new(client);
 
     public ClientSettings Settings => settings;
 
@@ -21,10 +22,14 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
 
     public FileScope Files { get; } = new(new GrainFiles(client));
 
+    public bool SupportsBatches => true;
+
     public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Get { Options.Revision: { } revision } get => get.Return<T>(GetPastAsync(get.Key, revision, get.Options!, cancellationToken)),
         Request.Get get => get.Return<T>(GetAsync(get, cancellationToken)),
+        Request.GetBatch get => get.Return<T>(_batches.GetAsync(get, cancellationToken)),
+        Request.PutBatch put => put.Return<T>(_batches.PutAsync(put, cancellationToken)),
         Request.Commit { Options: var options } commit => commit.Return<T>(client.CommitAsync(
             options is { OmitRevision: true } ? commit.Transaction.WithoutRevision() : commit.Transaction,
             options?.IdempotencyKey, options?.Timeout, options?.Seen, cancellationToken)),

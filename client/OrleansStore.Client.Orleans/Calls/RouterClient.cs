@@ -1,6 +1,7 @@
 using OrleansStore.Client.Retries;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Abstractions.Requests;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
@@ -12,6 +13,8 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries, Writ
     public RouterSource Routers => routers;
 
     public RetryLoop Retries => retries;
+
+    public StoreProbe Probe { get; } = new(routers, retries);
 
     /// <summary>The limit on the bytes in flight; null for the router of this silo, which gets no message.</summary>
     public WriteWindow? Window => window;
@@ -36,9 +39,11 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries, Writ
     /// <summary>Runs a write whose attempts all carry the same request id.</summary>
     public ValueTask<WriteOutcome> CommitAsync(
         Transaction transaction, string? idempotencyKey, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
-        window is null || transaction.Weight < WriteWindow.MinCountedBytes
-            ? SendAsync(transaction, idempotencyKey, timeout, seen, cancellationToken)
-            : SendInWindowAsync(window, transaction, idempotencyKey, timeout, seen, cancellationToken);
+        CommitAsync(new Write(transaction, idempotencyKey, seen, IsGroup: false), timeout, cancellationToken);
+
+    /// <summary>Runs one <see cref="PutGroup"/> of a batch in the same way.</summary>
+    public ValueTask<WriteOutcome> PutGroupAsync(Transaction puts, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
+        CommitAsync(new Write(puts, IdempotencyKey: null, seen, IsGroup: true), timeout, cancellationToken);
 
     /// <summary>Runs a write in an envelope, which is created for each attempt from the identity of the write.</summary>
     public ValueTask<WriteOutcome> WriteAsync(
@@ -73,17 +78,22 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries, Writ
             MaxStaleness = consistency == ReadConsistency.Bounded ? maxStaleness ?? ReadOptions.DefaultStaleness : TimeSpan.Zero,
         };
 
-    private ValueTask<WriteOutcome> SendInWindowAsync(
-        WriteWindow limit, Transaction transaction, string? idempotencyKey, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
-        limit.RunAsync(transaction.Weight, timeout, left => SendAsync(transaction, idempotencyKey, left, seen, cancellationToken), cancellationToken);
+    private ValueTask<WriteOutcome> CommitAsync(Write write, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        window is null || write.Transaction.Weight < WriteWindow.MinCountedBytes
+            ? SendAsync(write, timeout, cancellationToken)
+            : SendInWindowAsync(window, write, timeout, cancellationToken);
 
-    private ValueTask<WriteOutcome> SendAsync(
-        Transaction transaction, string? idempotencyKey, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
-        _tickets.CommitAsync(idempotencyKey, timeout, (ticket, left) => RunAsync(
-            (transaction, ticket),
-            static (router, write, time) => write.transaction.UsesFiles
-                ? router.ExecuteAsync(new CommitFiles(write.transaction, write.ticket.Identity), time)
-                : router.WriteAsync(write.transaction, write.ticket.Identity, time),
-            static (write, result) => Verdicts.OfWrite(write.transaction.Guards.Length, write.ticket.Id, result),
-            left, seen, timeToLive: null, ticket, cancellationToken), transaction);
+    private ValueTask<WriteOutcome> SendInWindowAsync(WriteWindow limit, Write write, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        limit.RunAsync(write.Transaction.Weight, timeout, left => SendAsync(write, left, cancellationToken), cancellationToken);
+
+    private ValueTask<WriteOutcome> SendAsync(Write write, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        _tickets.CommitAsync(write.IdempotencyKey, timeout, (ticket, left) => RunAsync(
+            (write.Transaction, write.IsGroup, Ticket: ticket),
+            static (router, sent, time) => sent.IsGroup ? router.ExecuteAsync(new PutGroup(sent.Transaction, sent.Ticket.Identity), time)
+                : sent.Transaction.UsesFiles ? router.ExecuteAsync(new CommitFiles(sent.Transaction, sent.Ticket.Identity), time)
+                : router.WriteAsync(sent.Transaction, sent.Ticket.Identity, time),
+            static (sent, result) => Verdicts.OfWrite(sent.Transaction.Guards.Length, sent.Ticket.Id, result),
+            left, write.Seen, timeToLive: null, ticket, cancellationToken), write.Transaction);
+
+    private readonly record struct Write(Transaction Transaction, string? IdempotencyKey, StorePosition? Seen, bool IsGroup);
 }

@@ -11,5 +11,8 @@ internal sealed record ClientSettings(JsonSerializerOptions? Json, ILogger Logge
 {
     public static readonly ClientSettings Default = new(Json: null, NullLogger.Instance);
 
+    /// <summary>Whether requests must be sent from the caller's scheduler, as a grain requires.</summary>
+    public bool KeepsContext { get; init; }
+
     public static ClientSettings Of(IStore? store) => store is IForwardingStore own ? own.Transport.Settings : Default;
 }

@@ -41,6 +41,9 @@ internal sealed class AnswerLimit(CallMemory memory) : IIncomingGrainCallFilter
             case RouterAnswer<ReadResult> { Result.Record: { } record } answer:
                 Limit(context, answer, record.Value.Length, NoRead);
                 break;
+            case RouterAnswer<ReadResult?[]> { Result: { } reads } answer:
+                Limit(context, answer, reads.Sum(static read => read?.Record is { } record ? record.Key.Bytes.Length + record.Value.Length : 0));
+                break;
             case RouterAnswer<ScanAnswer> { Result: { } page } answer:
                 Limit(context, answer, ReplySize.Of(page.Records), NoPage);
                 break;

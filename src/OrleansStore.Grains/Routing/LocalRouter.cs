@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
 using OrleansStore.Grains.Access;
@@ -152,6 +153,11 @@ internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCred
         return envelope switch
         {
             CountRecords count => await RunAsync(new ScanPageRequest(count.Scan.ToCount()), timeout, count.Terms, CountOf, new CountedRecords(NoPage)),
+            GetGrouping => await GetGroupingAsync(timeout),
+            PutGroup group => await RunAsync(
+                new CommitRequest(group.Transaction, group.Identity) { NeedsOneBucket = true, RecallsIfDivided = true },
+                timeout, Tracked, static reply => reply, NoWrite),
+            GetRecords get => await RunAsync(RequestOf(get), timeout, get.Terms, WithoutBucket, notServed: []),
             AcquireLock acquire => await WriteStepAsync(
                 new AcquireLockRequest(KeyspaceName, acquire.Name, acquire.TimeToLive, acquire.Identity, TimeProvider.System)
                 {
@@ -202,6 +208,24 @@ internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCred
             page => WithoutBucket(new ListingPage<TItem>(page.Status, [.. page.Items.Select(describe)], page.Next, page.RetryAfter)),
             new ListingPage<TItem>(ReadStatus.Unavailable, []));
     }
+
+    private async ValueTask<RouterAnswer<Grouping>> GetGroupingAsync(TimeSpan timeout)
+    {
+        try
+        {
+            var (store, _) = await EnterAsync("batch", timeout);
+            return new() { Result = new(store.FindRoute(default) is { FeatureFloor: >= FeatureLevels.GrainBatches } route ? route.GroupCount : 0) };
+        }
+        catch (Exception reason) when (AnswerTo(reason, new Grouping(0)) is { } answer)
+        {
+            return answer;
+        }
+    }
+
+    private static GetManyRequest RequestOf(GetRecords get) =>
+        get.Keys is { Length: > 0 and <= GetRecords.MaxKeys } keys && Array.TrueForAll(keys, static key => !key.IsDefault && key.Namespace == NamespaceId.Default)
+            ? new([.. keys], StoreLimits.MaxValueBytes)
+            : throw new ArgumentException($"A batch of gets needs from 1 to {GetRecords.MaxKeys} keys of the default namespace.", nameof(get));
 
     /// <summary>Executes a request for the current caller.</summary>
     /// <param name="request">The request.</param>

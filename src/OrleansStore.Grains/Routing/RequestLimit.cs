@@ -2,6 +2,7 @@ using Orleans.Serialization.Invocation;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Abstractions.Requests;
 using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Files;
 
@@ -35,6 +36,7 @@ internal sealed class RequestLimit(CallMemory memory) : IIncomingGrainCallFilter
     {
         Transaction transaction => transaction.AllOperations.Sum(static step => (long)step.Key.Bytes.Length + step.Value.Length),
         CommitFiles commit => SizeOf(commit.Transaction),
+        PutGroup group => SizeOf(group.Transaction),
         IHasBody write => FileBatches.LengthOf(write.Body.Pieces),
         _ => 0,
     };

@@ -22,6 +22,9 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     /// <summary>Whether the request only asks for the result that it had before a split divided its keys.</summary>
     public bool OnlyRecalls { get; init; }
 
+    /// <summary>Whether the request does the same if its keys turn out not to share a bucket and a slot.</summary>
+    public bool RecallsIfDivided { get; init; }
+
     public override string OperationName => "write";
 
     public override bool OutlivesCaller => _plan.Split is not null;
@@ -100,7 +103,8 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         var noted = context.MovesJobs ? Task.CompletedTask : NoteQueuesAsync(context.Timeout / 10);
-        var reply = OnlyRecalls ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
+        var reply = OnlyRecalls || (RecallsIfDivided && (_plan.Split is not null || _plan.SpansSlots))
+            ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
             : _plan.Router.Writer.WriteAsync(_plan, identity, context with { OmitsRevision = transaction.OmitsRevision }, cancellationToken);
         return noted.IsCompleted ? reply : AfterAsync(noted, reply);
 

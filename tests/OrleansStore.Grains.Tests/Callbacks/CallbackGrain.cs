@@ -14,6 +14,15 @@ public sealed class CallbackGrain(IStoreRouter router) : Grain, ICallbackGrain
         return (await store.Files.ReadAllBytesAsync(this.GetPrimaryKeyString()))!.Length;
     }
 
+    public async Task<int> PutAndGetBatchAsync(int count)
+    {
+        var store = new GrainStore(GrainFactory, new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(50) });
+        string[] keys = [.. Enumerable.Range(0, count).Select(number => $"{{{this.GetPrimaryKeyString()}}}{number}")];
+        await store.PutTextAsync(keys[0], "old").ThrowIfNotApplied();
+        await store.PutManyAsync(keys.Select(static key => Operation.Put(key, "new")), new() { OnlyIfAbsent = true });
+        return (await store.GetManyAsync(keys)).Count(static item => item is not null);
+    }
+
     public async Task<int> CountRoundsInContextAsync()
     {
         var (key, scheduler, rounds, roundsInContext) = (this.GetPrimaryKeyString(), TaskScheduler.Current, 0, 0);

@@ -13,6 +13,14 @@ public sealed class CallbackTests(SharedClusters shared)
         Assert.Equal(6, await grain.CountRoundsInContextAsync());
     }
 
+    [Fact]
+    public async Task Grain_PutsAndGetsABatch()
+    {
+        var grain = shared.Clusters.Service<IGrainFactory>(1).GetGrain<ICallbackGrain>(TestKeys.Unique() + "batch");
+
+        Assert.Equal(200, await grain.PutAndGetBatchAsync(200));
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public async Task Grain_WritesAndReadsALongFile(bool isThroughGrains)
     {

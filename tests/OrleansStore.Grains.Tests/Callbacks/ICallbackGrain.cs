@@ -8,6 +8,10 @@ public interface ICallbackGrain : IGrainWithStringKey
     [Alias("count")]
     Task<int> CountRoundsInContextAsync();
 
+    /// <summary>Puts a batch in which the first record exists, and returns how many records it reads back.</summary>
+    [Alias("batch")]
+    Task<int> PutAndGetBatchAsync(int count);
+
     /// <summary>Writes a file, and returns how many of its bytes it reads back.</summary>
     [Alias("file")]
     Task<int> WriteAndReadFileAsync(int size, bool isThroughGrains);

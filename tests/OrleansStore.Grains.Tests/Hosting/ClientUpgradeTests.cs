@@ -87,6 +87,9 @@ public sealed class ClientUpgradeTests : IDisposable
 
         Assert.Equal("1", await store.GetTextAsync("a/key"));
         Assert.Single(await store.ScanAsync(ScanOptions.OfPrefix("a/")).ToListAsync());
+        string[] keys = [.. Enumerable.Range(0, 100).Select(static number => $"many/{number}")];
+        await store.PutManyAsync(keys.Select(static key => Operation.Put(key, key))).ThrowIfNotApplied();
+        Assert.Equal(keys, (await store.GetManyAsync(keys)).Select(static item => item?.GetText()));
         Assert.Null(await store.FindLockAsync("lock"));
         await store.Files.WriteAsync("file", new byte[3 << 20]);
         Assert.Equal(3 << 20, (await store.Files.ReadAllBytesAsync("file"))!.Length);
