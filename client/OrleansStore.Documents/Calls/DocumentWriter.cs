@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Client;
+using OrleansStore.Client.Pipeline;
 
 namespace OrleansStore.Documents.Calls;
 
@@ -9,6 +10,9 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
     private const int MaxAttempts = 30;
     private const int MaxLostWrites = 3;
     private const int MaxConcurrentWrites = 32;
+
+    // In a keyspace of up to this many buckets, each group lies in one bucket. With more, its transaction spans a few of them.
+    private const int DeletionGroups = 64;
 
     /// <summary>Runs a function for each input, several at a time.</summary>
     public static Task ForEachAsync<TInput>(IEnumerable<TInput> inputs, Func<TInput, CancellationToken, ValueTask> run, CancellationToken cancellationToken) =>
@@ -46,15 +50,37 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
         }
 
         // An invalid id must stop the call before it deletes anything.
-        all.ForEach(id => collection.Keys.Document(id));
+        var (keys, space) = (all.ConvertAll(collection.Keys.Document), StorePlace.Of(collection.Store).Namespace);
+        var groups = keys.Distinct().GroupBy(key => KeyPlacement.BucketOf((space?.Qualify(key) ?? key).Bytes.Span, DeletionGroups))
+            .SelectMany(static group => group.Chunk(StoreLimits.MaxOperations));
         await ForEachAsync(
-            all, async (id, stop) =>
+            groups, async (group, stop) =>
             {
-                var existed = await DeleteAsync(id, default, stop).ConfigureAwait(false);
-                Interlocked.Add(ref deleted, existed ? 1 : 0);
+                var existed = await DeleteTogetherAsync(group, stop).ConfigureAwait(false);
+                Interlocked.Add(ref deleted, existed);
             },
             cancellationToken).ConfigureAwait(false);
         return deleted;
+    }
+
+    private async ValueTask<int> DeleteTogetherAsync(StoreKey[] keys, CancellationToken cancellationToken)
+    {
+        var transaction = new Transaction([], [.. keys.Select(static key => Operation.Delete(key))]);
+        for (var lost = 0; lost < MaxLostWrites; lost++)
+        {
+            if (await CommitAsync(transaction, cancellationToken).ConfigureAwait(false) is { } outcome)
+            {
+                // After a lost response, the outcomes come from the bucket of the first key, which may have had only some of the keys.
+                return outcome.ThrowIfNotApplied().Operations is var outcomes && outcomes.Length == keys.Length
+                    ? outcomes.Count(static each => each == OperationOutcome.Deleted)
+                    : throw new StoreException(
+                        ErrorCode.Unavailable,
+                        $"A response was lost, so the number of deleted documents of '{collection.Keys.Name}' is unknown. Repeat the call.", isTransient: true);
+            }
+        }
+
+        throw new StoreException(
+            ErrorCode.Unavailable, $"The store did not delete the documents of '{collection.Keys.Name}' in time. Repeat the call.", isTransient: true);
     }
 
     private async ValueTask<WriteOutcome.Applied> WriteAsync(

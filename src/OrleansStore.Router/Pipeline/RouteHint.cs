@@ -16,9 +16,6 @@ internal readonly record struct RouteHint(int BucketCount, DatacenterId Local, D
     /// <summary>The other silos that are certainly not distant.</summary>
     public IReadOnlyList<SiloId> Near { get; init; } = [];
 
-    /// <summary>The feature level that all members of the store have reached.</summary>
-    public ushort FeatureFloor { get; init; }
-
     /// <summary>The number of groups into which a batch of puts is divided. A growing keyspace has one for each slot, so that it takes as many puts.</summary>
     public int GroupCount => Map?.Slots.BucketCount.Value ?? BucketCount;
 

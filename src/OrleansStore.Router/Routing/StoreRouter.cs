@@ -103,12 +103,7 @@ internal sealed class StoreRouter : IStoreService, IErrandCarrier, ITopologyObse
     public RouteHint? FindRoute(BucketId bucket)
     {
         var (map, environment) = (_router.Map, _router.Environment);
-        return new(map.BucketCount.Value, environment.Local, _router.Routes.FindLeader(bucket))
-        {
-            Map = map,
-            Near = environment.Client.NearSilos,
-            FeatureFloor = environment.Client.FeatureFloor,
-        };
+        return new(map.BucketCount.Value, environment.Local, _router.Routes.FindLeader(bucket)) { Map = map, Near = environment.Client.NearSilos };
     }
 
     /// <inheritdoc/>

@@ -248,6 +248,23 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
         Assert.Equal((40, "b"), (await users.DeleteManyAsync(all.Keys.Append("a")), await users.By("email").IdsAsync()));
     }
 
+    [Theory, InlineData(1), InlineData(128)]
+    public async Task ManyDocuments_AreDeletedInFewTransactions_AndCountedOnce(int buckets)
+    {
+        var keyspace = $"deletion-{buckets}";
+        await fixture.Client.CreateKeyspaceAsync(keyspace, new KeyspaceOptions { Buckets = buckets });
+        var users = await fixture.Client.InKeyspace(keyspace).Namespace("shop").OpenUsersAsync();
+        await users.WaitForIndexesAsync();
+        var all = Enumerable.Range(0, 500).ToDictionary(i => $"{i}", i => new User($"{i}@x"));
+        var before = (await users.PutManyAsync(all)).Max();
+
+        Assert.Equal(499, await users.DeleteManyAsync([.. all.Keys.Skip(1), "7", "missing"]));
+
+        Assert.Equal("0", await users.By("email").IdsAsync());
+        Revision after = await users.PutAsync("new", new User("7@x"));
+        Assert.True(buckets > 1 || after.Value - before.Value < 250, $"The revision has risen from {before} to {after}.");
+    }
+
     [Fact]
     public async Task AlternativesAndFilters_SelectDocuments_InTheOrderOfTheNextMember()
     {
