@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
 using OrleansStore.Grains.Access;
@@ -153,7 +152,8 @@ internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCred
         return envelope switch
         {
             CountRecords count => await RunAsync(new ScanPageRequest(count.Scan.ToCount()), timeout, count.Terms, CountOf, new CountedRecords(NoPage)),
-            GetGrouping => await GetGroupingAsync(timeout),
+            GetGrouping => await RunAsync(
+                new GroupCountRequest(), timeout, terms: null, static count => WithoutBucket(new Grouping(count)), new Grouping(0)),
             PutGroup group => await RunAsync(
                 new CommitRequest(group.Transaction, group.Identity) { NeedsOneBucket = true, RecallsIfDivided = true },
                 timeout, Tracked, static reply => reply, NoWrite),
@@ -209,21 +209,9 @@ internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCred
             new ListingPage<TItem>(ReadStatus.Unavailable, []));
     }
 
-    private async ValueTask<RouterAnswer<Grouping>> GetGroupingAsync(TimeSpan timeout)
-    {
-        try
-        {
-            var (store, _) = await EnterAsync("batch", timeout);
-            return new() { Result = new(store.FindRoute(default) is { FeatureFloor: >= FeatureLevels.GrainBatches } route ? route.GroupCount : 0) };
-        }
-        catch (Exception reason) when (AnswerTo(reason, new Grouping(0)) is { } answer)
-        {
-            return answer;
-        }
-    }
-
     private static GetManyRequest RequestOf(GetRecords get) =>
-        get.Keys is { Length: > 0 and <= GetRecords.MaxKeys } keys && Array.TrueForAll(keys, static key => !key.IsDefault && key.Namespace == NamespaceId.Default)
+        get.Keys is { Length: > 0 and <= GetRecords.MaxKeys } keys
+        && Array.TrueForAll(keys, static key => !key.IsDefault && key.Namespace == NamespaceId.Default)
             ? new([.. keys], StoreLimits.MaxValueBytes)
             : throw new ArgumentException($"A batch of gets needs from 1 to {GetRecords.MaxKeys} keys of the default namespace.", nameof(get));
 

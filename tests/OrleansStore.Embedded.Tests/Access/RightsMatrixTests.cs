@@ -54,7 +54,7 @@ public sealed class RightsMatrixTests : IDisposable
         (Admin, "ListCredentials GetCredential CreateCredential DeleteCredential GetAccessMode SetAccessMode AccessStatus"),
         ("backup admin", "ListFrontRecords"),
         (Admin, "PutFrontRecord"),
-        (Users, "Endpoints Login Logout AnyKey"),
+        (Users, "Endpoints Login Logout AnyKey GroupCount"),
         ($"none {Users}", "WhoAmI"),
         ("", "BucketTime"),
     }.SelectMany(static row => row.Requests.Split(' ').Select(name => ($"{name}Request", row.Callers))).ToDictionary();

@@ -12,13 +12,13 @@ public sealed class CostTableTests(ITestOutputHelper output)
     // Timers and queues add a little to whole round trips.
     private const double Tolerance = 0.3;
 
-    // Operators and the store itself make these requests, so they have no crowd of callers.
+    // Operators and the store itself make these requests, or a client once a minute, so they have no crowd of callers.
     private const string Administration = """
         Status StopAdvice Version Topology ListKeyspaces KeyspaceUsage BucketStatus EncryptionStatus SiloTopology SiloStopAdvice SplitStatus Endpoints
         FinalizeUpgrade ChangeDatacenter ChangeSilo PutKeyspace DeleteKeyspace AdvanceRevisions BucketSnapshot BucketTransfer RotateDataKey SplitKeyspace
         ListUsers GetUser PutUser ChangeUserRoles DeleteUser ListRoles GetRole PutRole GrantRights RevokeRights DeleteRole Login Logout WhoAmI
         ListCredentials GetCredential CreateCredential DeleteCredential GetAccessMode SetAccessMode AccessStatus ListFrontRecords PutFrontRecord
-        BucketTime CheckFiles ListDisks ChangeDisk ListSilos SetVersionRule ListCollections VerifyIndex
+        BucketTime CheckFiles ListDisks ChangeDisk ListSilos SetVersionRule ListCollections VerifyIndex GroupCount
         """;
 
     public static TheoryData<string> Sections => [.. Table.Keys];

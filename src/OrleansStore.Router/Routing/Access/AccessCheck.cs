@@ -272,16 +272,22 @@ internal readonly ref struct AccessCheck
         }
     }
 
+    /// <summary>As <see cref="InKeyspace"/>, but a user without rights is also refused in the default keyspace.</summary>
+    public void SomeKeys()
+    {
+        if (RequireTable())
+        {
+            RequireSomeRight(_keyspace.Name);
+        }
+    }
+
     /// <summary>Requires that the caller may learn whether a keyspace exists, and why a request to it is invalid.</summary>
     public void Enter(string keyspace)
     {
         var caller = _decision.Caller;
         if (keyspace != Keyspace.DefaultName)
         {
-            if (!new KeyspaceRights(caller, keyspace).MayEnter)
-            {
-                InUnopened(keyspace).Deny($"the right read, write or lock on some prefix in keyspace '{AccessTexts.OfKeyspace(keyspace)}'", "read");
-            }
+            RequireSomeRight(keyspace);
         }
         else if (caller.Kind is not (CallerKind.User or CallerKind.Root) && caller.Grants is { Rights: StoreRights.None, HasRules: false })
         {
@@ -404,6 +410,14 @@ internal readonly ref struct AccessCheck
                 Right = "system",
                 Keyspace = AccessTexts.OfKeyspace(_keyspace.Name),
             });
+        }
+    }
+
+    private void RequireSomeRight(string keyspace)
+    {
+        if (!new KeyspaceRights(_decision.Caller, keyspace).MayEnter)
+        {
+            InUnopened(keyspace).Deny($"the right read, write or lock on some prefix in keyspace '{AccessTexts.OfKeyspace(keyspace)}'", "read");
         }
     }
 }
