@@ -1,4 +1,5 @@
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
@@ -52,10 +53,13 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
     public ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
         where TResult : class => ClusterTransfers.Handles(request)
             ? new ClusterTransfers(grains, time, keyspace, token).ExecuteAsync(request, this, timeout)
-            : BoundAsync(Grain.ExecuteAsync(Token, request, timeout), timeout);
+            : BoundAsync(Grain.ExecuteAsync(Token, Pack(request), timeout), timeout);
 
     public IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
         grains.GetGrain<IWatchGrain>(Guid.NewGuid()).WatchAsync(Token, keyspace, request, cancellationToken);
+
+    private static RouterRequest<T> Pack<T>(RouterRequest<T> request)
+        where T : class => request is IHasBody { Body: var body } write ? (RouterRequest<T>)(object)write.With(body.Carrying(body.Pieces)) : request;
 
     private ValueTask<RouterAnswer<T>> BoundAsync<T>(ValueTask<RouterAnswer<T>> call, TimeSpan timeout)
         where T : class => new(call.AsTask().WaitAsync(timeout + AnswerGrace, time));

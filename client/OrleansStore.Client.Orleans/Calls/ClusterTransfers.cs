@@ -41,13 +41,15 @@ internal sealed record ClusterTransfers(IGrainFactory Grains, TimeProvider Time,
 
     private async ValueTask<RouterAnswer<FileOutcome>> UploadAsync(RouterRequest<FileOutcome> write, TimeSpan timeout)
     {
-        using var batches = FileBatches.Split((write as IHasBody)?.Body.Pieces ?? []).GetEnumerator();
-        var first = write is IHasBody whole ? whole.With(whole.Body with { Pieces = NextBatch() }) : write;
+        var body = (write as IHasBody)?.Body;
+        using var batches = FileBatches.Split(body?.Pieces ?? []).GetEnumerator();
+        var first = write is IHasBody whole ? whole.With(whole.Body.Carrying(NextBatch())) : write;
         var grain = Grains.GetGrain<IUploadGrain>(Guid.NewGuid());
         var answer = await BoundAsync(grain.BeginAsync(Token, Keyspace, first, timeout), timeout);
         while (answer.Result is { IsPending: true } progress)
         {
-            answer = await BoundAsync(grain.ContinueAsync(progress.WantsBytes ? NextBatch() : []), timeout);
+            var batch = progress.WantsBytes ? NextBatch() : [];
+            answer = await BoundAsync(body is { MayPack: true } ? grain.ContinuePackedAsync(FileBatches.Pack(batch)) : grain.ContinueAsync(batch), timeout);
         }
 
         return answer;

@@ -40,7 +40,7 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
 
         async Task<GrainDownload?> OpenAsync()
         {
-            var read = new ReadFile(path, offset, options.Revision, TermsOf(options)) { KeepsOpen = true };
+            var read = new ReadFile(path, offset, options.Revision, TermsOf(options)) { KeepsOpen = true, AcceptsPacked = true };
             return await RunAsync(_transfers, read, options, CancellationToken.None) is { File: not null } content ? new GrainDownload(content) : null;
         }
     }
@@ -55,11 +55,17 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
         return new FilePage([.. page.Items.Select(static file => file.ToInfo())], [.. page.Prefixes], page.Next);
     }
 
-    public ValueTask<FileWriteResult> PutAsync(string path, FileBytes bytes, FileWriteOptions options, CancellationToken cancellationToken) =>
-        ChangeAsync(_transfers, new PutFile(path, BodyOf(bytes), DescriptionOf(options), TermsOf(options)), options, cancellationToken);
+    public async ValueTask<FileWriteResult> PutAsync(string path, FileBytes bytes, FileWriteOptions options, CancellationToken cancellationToken)
+    {
+        var body = await BodyOfAsync(bytes, options.Timeout, cancellationToken);
+        return await ChangeAsync(_transfers, new PutFile(path, body, DescriptionOf(options), TermsOf(options)), options, cancellationToken);
+    }
 
-    public ValueTask<FileWriteResult> AppendAsync(string path, FileBytes bytes, FileAppendOptions options, CancellationToken cancellationToken) =>
-        ChangeAsync(_transfers, new AppendFile(path, BodyOf(bytes), options.Offset, DescriptionOf(options), TermsOf(options)), options, cancellationToken);
+    public async ValueTask<FileWriteResult> AppendAsync(string path, FileBytes bytes, FileAppendOptions options, CancellationToken cancellationToken)
+    {
+        var body = await BodyOfAsync(bytes, options.Timeout, cancellationToken);
+        return await ChangeAsync(_transfers, new AppendFile(path, body, options.Offset, DescriptionOf(options), TermsOf(options)), options, cancellationToken);
+    }
 
     public ValueTask<FileWriteResult> MoveAsync(string source, string target, FileMoveOptions options, CancellationToken cancellationToken) =>
         ChangeAsync(Retries, new MoveFile(source, target, options.SourceRevision, TermsOf(options)), options, cancellationToken);
@@ -116,8 +122,11 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
         return ([.. page.Items.Select(static upload => upload.ToInfo())], page.HasMore ? page.Items[^1].Id + page.Items[^1].Path : null);
     }
 
-    public async ValueTask<FilePartInfo> PutPartAsync(string id, int number, FileBytes bytes, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        (await RunAsync(_transfers, new PutPart(id, number, BodyOf(bytes)), timeout, cancellationToken)).Part!.ToInfo();
+    public async ValueTask<FilePartInfo> PutPartAsync(string id, int number, FileBytes bytes, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var body = await BodyOfAsync(bytes, timeout, cancellationToken);
+        return (await RunAsync(_transfers, new PutPart(id, number, body), timeout, cancellationToken)).Part!.ToInfo();
+    }
 
     public ValueTask<FileWriteResult> CommitUploadAsync(UploadCommit commit, FileWriteOptions options, CancellationToken cancellationToken)
     {
@@ -139,7 +148,13 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
         },
     };
 
-    private static BodyMessage BodyOf(FileBytes bytes) => new(bytes.Memory.Length, bytes.Crc32C, [bytes.Memory]);
+    // Only a client with a window sends messages, and a short body is not worth a probe.
+    private async ValueTask<BodyMessage> BodyOfAsync(FileBytes bytes, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        new(bytes.Memory.Length, bytes.Crc32C, [bytes.Memory])
+        {
+            MayPack = client.Window is not null && bytes.Memory.Length >= WriteWindow.MinCountedBytes
+                && await client.Probe.IsUpgradedAsync(timeout, cancellationToken),
+        };
 
     private static DescriptionMessage DescriptionOf(FileWriteOptions options) => DescriptionMessage.Of(options.ContentType, options.Metadata);
 

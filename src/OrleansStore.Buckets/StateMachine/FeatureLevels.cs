@@ -43,7 +43,7 @@ public static class FeatureLevels
     /// <summary>The level from which the entry of a waiter gets the time at which it begins to hold its lock.</summary>
     internal const ushort GrantTimes = RequestSlots;
 
-    /// <summary>The level from which every silo knows the batches of Orleans clients.</summary>
+    /// <summary>The level from which every silo knows the batches and the packed files of Orleans clients.</summary>
     internal const ushort GrainBatches = RequestSlots;
 
     /// <summary>The lowest level of a running store. A bucket is below it while it replays an old log, and until its leader is next awake.</summary>

@@ -1,6 +1,12 @@
+using OrleansStore.Grains.Abstractions.Surrogates;
+
 namespace OrleansStore.Grains.Abstractions.Files;
 
 /// <summary>Splits the bytes of a file for messages. One call carries one batch of pieces.</summary>
+/// <remarks>
+/// Orleans serializes an array of <see cref="ReadOnlyMemory{T}"/> byte by byte, as a field each. Batches are therefore packed into arrays of bytes, unless
+/// the receiver may be of release 0.8, which does not know that form.
+/// </remarks>
 internal static class FileBatches
 {
     /// <summary>The length at which a batch is full. It is that of the largest value, so a transfer delays other calls no more than a put does.</summary>
@@ -23,6 +29,10 @@ internal static class FileBatches
 
         return [.. batch];
     }
+
+    public static byte[][] Pack(ReadOnlyMemory<byte>[] batch) => [.. batch.SelectMany(Slice).Select(static piece => piece.AsArray())];
+
+    public static ReadOnlyMemory<byte>[] Unpack(byte[][] packed) => Array.ConvertAll(packed, static piece => new ReadOnlyMemory<byte>(piece));
 
     public static long LengthOf(ReadOnlyMemory<byte>[] batch) => batch.Sum(static piece => (long)piece.Length);
 

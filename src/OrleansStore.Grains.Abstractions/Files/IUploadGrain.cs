@@ -19,4 +19,10 @@ internal interface IUploadGrain : IGrainWithGuidKey
     [ResponseTimeout(IRouterGrain.AnswerTimeout)]
     [return: Immutable]
     ValueTask<RouterAnswer<FileOutcome>> ContinueAsync([Immutable] ReadOnlyMemory<byte>[] batch);
+
+    /// <summary>Does the same with a batch from <see cref="FileBatches.Pack"/>.</summary>
+    [Alias("continue-packed")]
+    [ResponseTimeout(IRouterGrain.AnswerTimeout)]
+    [return: Immutable]
+    ValueTask<RouterAnswer<FileOutcome>> ContinuePackedAsync([Immutable] byte[][] batch);
 }

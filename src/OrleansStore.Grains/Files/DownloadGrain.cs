@@ -11,6 +11,7 @@ internal sealed class DownloadGrain(IStoreRouter router, CallMemory memory, Clus
     : TransferGrain(router, gate, time), IDownloadGrain
 {
     private IAsyncEnumerator<ReadOnlyMemory<byte>>? _pieces;
+    private ReadFile? _request;
 
     public async ValueTask<RouterAnswer<FileContent>> OpenAsync(SecretToken? token, string keyspace, ReadFile read, TimeSpan timeout)
     {
@@ -21,7 +22,7 @@ internal sealed class DownloadGrain(IStoreRouter router, CallMemory memory, Clus
 
         KeepAlive();
         var answer = await RouterFor(token, keyspace).ExecuteAsync(read with { KeepsOpen = true }, timeout);
-        _pieces = answer.Result?.Rest;
+        (_pieces, _request) = (answer.Result?.Rest, read);
         if (_pieces is null)
         {
             DeactivateOnIdle();
@@ -41,7 +42,7 @@ internal sealed class DownloadGrain(IStoreRouter router, CallMemory memory, Clus
         KeepAlive();
         try
         {
-            return new() { Result = new FileContent(File: null, await memory.ReadBatchAsync(_pieces, FileBatches.BatchBytes)) };
+            return new() { Result = new FileContent(File: null, []).Carrying(await memory.ReadBatchAsync(_pieces, FileBatches.BatchBytes), _request!) };
         }
         catch (StoreException failure)
         {

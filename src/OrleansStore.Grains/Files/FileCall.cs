@@ -106,7 +106,7 @@ internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService 
         }
 
         await using var pieces = new OpenedPieces(file, offset);
-        return content with { Pieces = await memory.ReadBatchAsync(pieces, size - offset) };
+        return content.Carrying(await memory.ReadBatchAsync(pieces, size - offset), read);
     }
 
     private async ValueTask<object?> TranslateUploadAsync(object message) => message switch

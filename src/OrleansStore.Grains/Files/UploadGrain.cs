@@ -56,6 +56,8 @@ internal sealed class UploadGrain(IStoreRouter router, ClusterClientGate gate, T
         return AwaitProgressAsync(_write);
     }
 
+    public ValueTask<RouterAnswer<FileOutcome>> ContinuePackedAsync(byte[][] batch) => ContinueAsync(FileBatches.Unpack(batch));
+
     /// <summary>Ends an activation whose first call was refused before it reached the grain.</summary>
     public void EndIfUnused()
     {

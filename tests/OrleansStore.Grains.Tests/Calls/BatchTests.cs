@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Reflection;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
 using OrleansStore.Grains.Abstractions;
@@ -109,8 +108,7 @@ public sealed class BatchTests(SharedClusters shared)
         await shared.Clusters.Engine(0).Store.PutKeyspaceAsync(new KeyspaceWish(_keyspace) { Buckets = buckets }, CancellationToken.None);
         await shared.Clusters.InSilo(0).InKeyspace(_keyspace).PutTextAsync("ready", "1").ThrowIfNotApplied();
         var real = shared.Clusters.Service<IStoreRouter>(0).InKeyspace(_keyspace);
-        var router = DispatchProxy.Create<IStoreRouter, WriteWindowTests.ScriptedProxy>();
-        ((WriteWindowTests.ScriptedProxy)router).Answer = (method, arguments) =>
+        var router = (IStoreRouter)WriteWindowTests.Fake(typeof(IStoreRouter), (method, arguments) =>
         {
             if (!method.IsSpecialName)
             {
@@ -120,7 +118,7 @@ public sealed class BatchTests(SharedClusters shared)
             return intercept is null ? Send() : intercept(method.IsGenericMethod ? arguments[0] : null, Send);
 
             object Send() => method.Invoke(real, arguments)!;
-        };
+        });
         var timeout = TimeSpan.FromSeconds(50);
         return new GrainStore(router, new GrainStoreOptions { Timeout = timeout, AttemptTimeout = timeout / 2 }, TimeProvider.System);
     }

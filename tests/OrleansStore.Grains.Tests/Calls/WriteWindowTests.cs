@@ -4,6 +4,7 @@ using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Abstractions.Requests;
 
 namespace OrleansStore.Grains.Tests.Calls;
 
@@ -32,6 +33,11 @@ public sealed class WriteWindowTests
             {
                 Interlocked.Increment(ref _sentFiles);
                 return new ValueTask<RouterAnswer<FileOutcome>>(_fileAnswer.Task);
+            }
+
+            if (method.ReturnType == typeof(ValueTask<RouterAnswer<Grouping>>))
+            {
+                return new ValueTask<RouterAnswer<Grouping>>(new RouterAnswer<Grouping> { Result = new(1) });
             }
 
             TaskCompletionSource<RouterAnswer<WriteResult>> answer = new();
@@ -91,7 +97,7 @@ public sealed class WriteWindowTests
         List<Task<WriteOutcome>> Fill() => [.. Enumerable.Range(0, Fitting).Select(_ => _store.PutAsync("a", Large).AsTask())];
     }
 
-    private static ScriptedProxy Fake(Type type, Func<MethodInfo, object?[], object> answer)
+    internal static ScriptedProxy Fake(Type type, Func<MethodInfo, object?[], object> answer)
     {
         var fake = (ScriptedProxy)DispatchProxy.Create(type, typeof(ScriptedProxy));
         fake.Answer = answer;

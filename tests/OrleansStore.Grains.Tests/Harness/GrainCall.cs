@@ -31,6 +31,7 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         new DeleteFile("a/k", NoTerms), new ReadFile("a/k", Offset: null, Version: null, new ReadTerms()),
         ChangeCollection.Of("a/k", new(), prefersNearby: false), QueryIndex.Of("a/k", new("index")), new ListCollections("a/k", Start: null, Limit: 1),
         new VerifyIndex("a/k", "index", Cursor: null), new CallQueue((int)QueueAction.Count, "a/k", Schedule: "", Body: [], "id"), new[] { Key },
+        Array.Empty<byte[]>(),
     ];
 
     /// <summary>The interfaces of all grains and grain services of the store.</summary>
