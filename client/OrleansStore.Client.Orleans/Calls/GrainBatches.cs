@@ -70,9 +70,9 @@ internal sealed class GrainBatches(RouterClient client)
     {
         List<List<int>> groups = [];
         Dictionary<int, (List<int> Indexes, int Bytes)> open = [];
-        foreach (var (index, put) in puts.Index().Where(static each => IsOrdinary(each.Item.Key) && PutBatch.SizeOf(each.Item) <= MaxGroupBytes))
+        foreach (var index in Enumerable.Range(0, puts.Length).Where(index => IsOrdinary(puts[index].Key) && PutBatch.SizeOf(puts[index]) <= MaxGroupBytes))
         {
-            var (position, size) = (KeyPlacement.BucketOf(put.Key.Bytes.Span, count), PutBatch.SizeOf(put));
+            var (position, size) = (KeyPlacement.BucketOf(puts[index].Key.Bytes.Span, count), PutBatch.SizeOf(puts[index]));
             if (!open.TryGetValue(position, out var group) || group.Indexes.Count == StoreLimits.MaxOperations || group.Bytes + size > MaxGroupBytes)
             {
                 group = ([], 0);
@@ -95,9 +95,9 @@ internal sealed class GrainBatches(RouterClient client)
             var outcome = await client.PutGroupAsync(transaction, batch.Options.Timeout, batch.Options.Seen, cancellationToken);
             if (outcome is WriteOutcome.Applied applied)
             {
-                foreach (var (place, index) in indexes.Index())
+                foreach (var (index, operation) in indexes.Zip(applied.Operations))
                 {
-                    results[index] = new(new WriteOutcome.Applied(applied.RequestId, applied.Revision, applied.DurableCopies, [applied.Operations[place]]));
+                    results[index] = new(new WriteOutcome.Applied(applied.RequestId, applied.Revision, applied.DurableCopies, [operation]));
                 }
             }
             else if (outcome is WriteOutcome.PreconditionFailed { FailedGuard: { } failed })
