@@ -104,7 +104,9 @@ def measure(endpoint, bucket):
         raise RuntimeError(f"{endpoint} returned other bytes than it was sent.")
     s3.delete_object(Bucket=bucket, Key="large")
     puts = load("put", (f"k{number}" for number in range(SMALL_KEYS)))
-    return up, down, puts, load("get", [item["Key"] for item in s3.list_objects_v2(Bucket=bucket)["Contents"]])
+    # wrk breaks off its last puts, and Garage can list such an object without having its bytes.
+    stored = sorted((item["Key"] for item in s3.list_objects_v2(Bucket=bucket)["Contents"]), key=lambda key: int(key[1:]))
+    return up, down, puts, load("get", stored[:-32])
 
 
 def main():
