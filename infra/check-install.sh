@@ -39,13 +39,6 @@ version_of() {
 await_url() { curl -sf --retry 120 --retry-delay 1 --retry-all-errors -o /dev/null "$1" || { tail -n 30 ./*.log >&2; fail "$1 did not respond"; }; }
 await_ready() { await_url http://127.0.0.1:5101/health/ready; }
 
-# Builds an example again as .NET 8 users do, with C# 12 and its own copy of the .NET 8 runtime.
-publish_for_net8() {
-  sed -i.net10 's|<TargetFramework>.*<|<TargetFramework>net8.0<|' "$1.Example/$1.Example.csproj"
-  quietly dotnet publish "$1.Example" --use-current-runtime --self-contained -o "net8/$1"
-  mv "$1.Example/$1.Example.csproj.net10" "$1.Example/$1.Example.csproj"
-}
-
 check_web_example() { # The example of OrleansStore.Extensions must run on port 5401.
   await_url http://127.0.0.1:5401/health
   rm -f cookies
@@ -68,7 +61,7 @@ build_app_host() {
   example OrleansStore.Aspire.Hosting >AppHost/Program.cs
   cat >AppHost/AppHost.csproj <<PROJECT
 <Project Sdk="Aspire.AppHost.Sdk/$(version_of Aspire.Hosting)">
-  <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
+  <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
   <ItemGroup><ProjectReference Include="../Web/Web.csproj" /></ItemGroup>
 </Project>
 PROJECT
@@ -120,16 +113,6 @@ settings='{"Billing": {"Currency": "EUR"}}'
 quietly ostore put config/billing "$settings"
 run_web_example dotnet OrleansStore.Extensions.Example/out/OrleansStore.Extensions.Example.dll
 
-echo '== .NET 8'
-for package in Client Client.Orleans Orleans DistributedLock Documents Queues Extensions; do publish_for_net8 OrleansStore.$package; done
-quietly net8/OrleansStore.Client/OrleansStore.Client.Example
-expect hello net8/OrleansStore.Client.Orleans/OrleansStore.Client.Orleans.Example
-expect 'visits: 2' net8/OrleansStore.Orleans/OrleansStore.Orleans.Example
-expect 'the lock is taken' net8/OrleansStore.DistributedLock/OrleansStore.DistributedLock.Example
-expect 'found Ada' net8/OrleansStore.Documents/OrleansStore.Documents.Example
-expect 'welcome, Ada' net8/OrleansStore.Queues/OrleansStore.Queues.Example
-run_web_example net8/OrleansStore.Extensions/OrleansStore.Extensions.Example
-
 echo '== Native AOT'
 for package in Documents Queues; do
   quietly dotnet publish "OrleansStore.$package.Example" --use-current-runtime -p:PublishAot=true -p:TreatWarningsAsErrors=true -o "aot/$package"
@@ -149,7 +132,7 @@ stop
 # No resource needs a container engine, so Aspire is kept from looking for that of this machine. It sends no telemetry and checks for no update.
 DOCKER_HOST=unix://$work/none.sock CONTAINER_HOST=unix://$work/none.sock ASPIRE_VERSION_CHECK_DISABLED=true ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true \
   ASPIRE_ALLOW_UNSECURED_TRANSPORT=true ASPNETCORE_URLS=http://127.0.0.1:5402 ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL=http://127.0.0.1:5403 \
-  dotnet AppHost/bin/Debug/net10.0/AppHost.dll --DcpPublisher:WaitForResourceCleanup=true >application.log 2>&1 &
+  dotnet AppHost/bin/Debug/net11.0/AppHost.dll --DcpPublisher:WaitForResourceCleanup=true >application.log 2>&1 &
 application=$!
 check_web_example
 stop

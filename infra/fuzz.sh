@@ -23,7 +23,7 @@ done
 
 cd "$(dirname "$0")/.."
 name=OrleansStore.Parsers.Tests
-built=tests/$name/bin/Debug/net10.0 out=artifacts/fuzz version=2.3.0
+built=tests/$name/bin/Debug/net11.0 out=artifacts/fuzz version=2.3.0
 tool=$out/sharpfuzz-$version
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 command -v afl-fuzz >/dev/null || fail "afl-fuzz is missing; install the package afl++"

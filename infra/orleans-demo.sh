@@ -20,8 +20,8 @@ while [ $# -gt 0 ]; do
 done
 
 root=$(cd "$(dirname "$0")/.." && pwd)
-binary=$root/silo/bin/$configuration/net10.0/OrleansStore.Silo.dll
-tool=$root/client/OrleansStore.Cli/bin/$configuration/net10.0/ostore.dll
+binary=$root/silo/bin/$configuration/net11.0/OrleansStore.Silo.dll
+tool=$root/client/OrleansStore.Cli/bin/$configuration/net11.0/ostore.dll
 [ -f "$binary" ] || die "$binary is not there: dotnet build silo -c $configuration"
 [ -f "$tool" ] || die "$tool is not there: dotnet build client/OrleansStore.Cli -c $configuration"
 

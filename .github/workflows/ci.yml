@@ -31,14 +31,17 @@ jobs:
       - name: Install the prerequisites
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates curl git libicu72 npm procps
+          apt-get install -y --no-install-recommends ca-certificates curl git libatomic1 libicu72 procps
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: Trust the clone, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run --part ${{ matrix.part }}
@@ -66,6 +69,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: .ci/two-commands
         shell: bash

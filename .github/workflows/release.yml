@@ -31,7 +31,7 @@ jobs:
           fi
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: infra/release.sh artifacts/release linux-x64 linux-arm64 linux-musl-x64 osx-x64 osx-arm64
       - name: Attach the files to a draft release
         env:

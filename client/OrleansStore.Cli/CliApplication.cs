@@ -63,7 +63,7 @@ internal static class CliApplication
             // A broken pipe needs no message: a reader such as head closes the pipe when it has read enough.
             if (e.HResult != CliHost.BrokenPipe)
             {
-                await host.Error.WriteLineAsync($"ostore: {e.Message}");
+                await host.Error.WriteLineAsync($"ostore: {e.Message}", CancellationToken.None);
             }
 
             return (int)ExitCode.Failed;
@@ -84,7 +84,8 @@ internal static class CliApplication
         // The parser accepts anything beside --version, and an unknown command beside --help.
         if (parsed.Action is VersionAction && parsed.CommandResult.Command is not RootCommand)
         {
-            await host.Error.WriteLineAsync($"ostore: --version cannot be combined with a command, so {parsed.CommandResult.Command.Name} was not run.");
+            await host.Error.WriteLineAsync(
+                $"ostore: --version cannot be combined with a command, so {parsed.CommandResult.Command.Name} was not run.", cancellationToken);
             return (int)ExitCode.Usage;
         }
 

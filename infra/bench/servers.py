@@ -31,7 +31,7 @@ def publish(folder: pathlib.Path, **more: str) -> pathlib.Path:
     for name, project in {"silo": "silo", "cli": "client/OrleansStore.Cli", **more}.items():
         if not built:
             run("dotnet", "publish", ROOT / project, "-c", "Release", "--use-current-runtime", "--self-contained", "false", "-o", folder / name)
-        elif (binaries := built / project / "bin/Debug/net10.0").is_dir():
+        elif (binaries := built / project / "bin/Debug/net11.0").is_dir():
             (folder / name).symlink_to(binaries)
         else:
             sys.exit(f"{binaries} does not exist. Build that checkout first.")

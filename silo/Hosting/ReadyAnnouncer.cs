@@ -53,19 +53,20 @@ internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory l
         _announced[host] = true;
         foreach (var (protocol, front) in host.FrontAddresses)
         {
-            await output.WriteLineAsync($"{protocol}: {host.Name} {front}");
+            await output.WriteLineAsync($"{protocol}: {host.Name} {front}", CancellationToken.None);
         }
 
         var seconds = time.GetElapsedTime(_start).TotalSeconds;
-        await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"ready: {host.Name} {host.Address} after {seconds:0.0} s"));
+        await output.WriteLineAsync(
+            string.Create(CultureInfo.InvariantCulture, $"ready: {host.Name} {host.Address} after {seconds:0.0} s"), CancellationToken.None);
         if (Interlocked.Increment(ref _announcedCount) == count)
         {
             var address = _announced.Keys.MinBy(static each => each.Name, StringComparer.Ordinal)!.Address;
             var trust = address.StartsWith("https:", StringComparison.Ordinal) ? "--cacert AUTHORITY_FILE " : string.Empty;
-            await output.WriteLineAsync($"Web console: {address}/console/");
+            await output.WriteLineAsync($"Web console: {address}/console/", CancellationToken.None);
             await output.WriteLineAsync(
                 $"{(dataDirectory is null ? string.Empty : $"Data in {Path.GetFullPath(dataDirectory)}. ")}Try: " +
-                $"curl {trust}-X PUT {address}/v1/kv/greeting -d hello");
+                $"curl {trust}-X PUT {address}/v1/kv/greeting -d hello", CancellationToken.None);
         }
     }
 

@@ -21,7 +21,7 @@ internal static class KeyDisplay
             var isText = Rune.DecodeFromUtf8(rest, out var rune, out var length) == OperationStatus.Done;
             if (isText && !Rune.IsControl(rune) && !LooksLikeEscape(rest))
             {
-                text.Append(rune.ToString());
+                text.Append(rune);
             }
             else
             {

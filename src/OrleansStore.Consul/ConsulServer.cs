@@ -31,7 +31,8 @@ internal static class ConsulServer
     public static void AddConsulDns(this IServiceCollection services, IStoreService store, ServiceRegistry registry, TimeProvider time)
     {
         services.AddSingleton(provider =>
-            new DnsListener(new DnsResolver(store, registry), store.Datacenter, time, provider.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory)));
+            new DnsListener(
+                new RegistryResolver(store, registry), store.Datacenter, time, provider.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory)));
         services.AddHostedService(static provider => provider.GetRequiredService<DnsListener>());
     }
 

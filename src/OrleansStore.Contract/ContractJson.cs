@@ -16,7 +16,7 @@ internal static class ContractJson
         TypeInfoResolver = ContractContext.Default.WithAddedModifier(OmitDefaults).WithAddedModifier(RejectNullElements).WithAddedModifier(AcceptSizes),
     };
 
-    public static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+    public static JsonTypeInfo<T> TypeOf<T>() => Options.GetTypeInfo<T>();
 
     /// <summary>Returns the JSON names of the members of a body.</summary>
     public static string[] NamesOf<T>() => [.. TypeOf<T>().Properties.Select(static member => member.Name)];

@@ -78,11 +78,7 @@ internal static class PercentEncoding
     }
 
     /// <summary>Encodes bytes.</summary>
-#if NET9_0_OR_GREATER
     public static string Encode(ReadOnlySpan<byte> bytes) => string.Create(EncodedLength(bytes), bytes, static (text, bytes) => Escape(bytes, text));
-#else
-    public static string Encode(ReadOnlySpan<byte> bytes) => string.Create(EncodedLength(bytes), bytes.ToArray(), static (text, copy) => Escape(copy, text));
-#endif
 
     /// <summary>Encodes bytes as ASCII.</summary>
     /// <param name="bytes">The bytes.</param>

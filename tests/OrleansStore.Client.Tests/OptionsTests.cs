@@ -46,13 +46,13 @@ public sealed class OptionsTests
     }
 
     [Fact]
-    public void AddOrleansStore_ChecksAtStart_AndTellsAllMistakes()
+    public async Task AddOrleansStore_ChecksAtStart_AndTellsAllMistakes()
     {
         var services = new ServiceCollection();
         services.AddOrleansStore(options => options.Timeout = TimeSpan.Zero);
         using var provider = services.BuildServiceProvider();
 
-        var e = Assert.Throws<OptionsValidationException>(() => provider.GetRequiredService<IStartupValidator>().Validate());
+        var e = await Assert.ThrowsAsync<OptionsValidationException>(() => provider.GetRequiredService<IAsyncStartupValidator>().ValidateAsync());
 
         Assert.Equal(2, e.Failures.Count());
         Assert.Throws<OptionsValidationException>(() => provider.GetRequiredService<IStore>());
@@ -65,7 +65,7 @@ public sealed class OptionsTests
         var services = new ServiceCollection();
         services.AddOrleansStore(options => options.Endpoints.Add(server.Address)).Configure(options => options.Timeout = CallOptions.MaxTimeout);
         var provider = services.BuildServiceProvider();
-        provider.GetRequiredService<IStartupValidator>().Validate();
+        await provider.GetRequiredService<IAsyncStartupValidator>().ValidateAsync();
         var store = provider.GetRequiredService<IStore>();
 
         Assert.Same(store, provider.GetRequiredService<IStore>());

@@ -18,16 +18,15 @@ public sealed class PackageTests : IDisposable
         foreach (var project in new[] { "src/OrleansStore.Abstractions", "src/OrleansStore.Contract", "client/OrleansStore.Client" })
         {
             await BuiltFiles.RunAsync(
-                Repository.Root, "pack", project, "--no-build", "--no-restore", "-c", BuiltFiles.Configuration, "-o", _folder.Path, "-nologo",
-                "-p:WithNet8=false");
+                Repository.Root, "pack", project, "--no-build", "--no-restore", "-c", BuiltFiles.Configuration, "-o", _folder.Path, "-nologo");
         }
 
         var (names, version) = CheckPackage();
         Assert.All(names.Where(name => name.StartsWith("lib/", StringComparison.Ordinal)),
-            name => Assert.StartsWith("lib/net10.0/OrleansStore.Client.", name, StringComparison.Ordinal));
+            name => Assert.StartsWith("lib/net11.0/OrleansStore.Client.", name, StringComparison.Ordinal));
         using (var symbols = ZipFile.OpenRead(Path.Combine(_folder.Path, $"OrleansStore.Client.{version}.snupkg")))
         {
-            Assert.Contains(symbols.Entries, entry => entry.FullName == "lib/net10.0/OrleansStore.Client.pdb");
+            Assert.Contains(symbols.Entries, entry => entry.FullName == "lib/net11.0/OrleansStore.Client.pdb");
         }
 
         await UseAsync(version);
@@ -40,7 +39,7 @@ public sealed class PackageTests : IDisposable
         var file = Assert.Single(Directory.GetFiles(_folder.Path, "OrleansStore.Client.*.nupkg"));
         using var package = ZipFile.OpenRead(file);
         var names = package.Entries.Select(entry => entry.FullName).ToList();
-        string[] expected = ["README.md", "LICENSE", "lib/net10.0/OrleansStore.Client.dll", "lib/net10.0/OrleansStore.Client.xml"];
+        string[] expected = ["README.md", "LICENSE", "lib/net11.0/OrleansStore.Client.dll", "lib/net11.0/OrleansStore.Client.xml"];
         Assert.All(expected, name => Assert.Contains(name, names));
         using var stream = package.GetEntry("OrleansStore.Client.nuspec")!.Open();
         var metadata = XDocument.Load(stream).Root!.Elements().Single();
@@ -78,7 +77,7 @@ public sealed class PackageTests : IDisposable
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <RestoreAdditionalProjectSources>{_folder.Path}</RestoreAdditionalProjectSources>
                 <RestoreFallbackFolders>{Path.Combine(UserProfile, ".nuget", "packages")}</RestoreFallbackFolders>

@@ -108,7 +108,6 @@ public sealed class KeyTests : IAsyncLifetime
     [InlineData("/v1/kv/a%", "bad-request")]
     [InlineData("/v1/kv/%%41", "bad-request")]
     [InlineData("/v1/kv/% 1", "bad-request")]
-    [InlineData("/v1/kv/a#b", "bad-request")]
     [InlineData("/v1/kv/", "bad-request")]
     [InlineData("/v1/kv/?key64=YQ", "bad-request")]
     [InlineData("/v1/kv/a?key64=YQ", "bad-request")]
@@ -150,10 +149,12 @@ public sealed class KeyTests : IAsyncLifetime
     }
 
     // The server's own parser answers these before any code of ours runs.
-    [Fact]
-    public async Task EscapedZero_IsRefusedInAPath()
+    [Theory]
+    [InlineData("a%00")]
+    [InlineData("a#b")]
+    public async Task EscapedZeroOrFragment_IsRefusedInAPath(string key)
     {
-        await _raw.SendAsync("GET /v1/kv/a%00 HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        await _raw.SendAsync($"GET /v1/kv/{key} HTTP/1.1\r\nHost: localhost\r\n\r\n");
         Assert.Equal(400, (await _raw.ReadAsync()).Status);
     }
 

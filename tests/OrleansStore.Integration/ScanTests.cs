@@ -63,7 +63,7 @@ public abstract class ScanTests(ServerEngine engine)
     private static Task<Answer> ScanAsync(ProcessGroup cluster, string consistency) =>
         cluster.Clients[0].SendAsync("GET", $"/v1/kv?limit=1000&consistency={consistency}");
 
-    private static int CountOf(Answer scan) => JsonDocument.Parse(scan.Body).RootElement.GetProperty("items").GetArrayLength();
+    private static int CountOf(Answer scan) => JsonElement.Parse(scan.Body).GetProperty("items").GetArrayLength();
 
     [Trait("Category", "Slow")]
     public sealed class OnOrleans() : ScanTests(ServerEngine.Orleans);

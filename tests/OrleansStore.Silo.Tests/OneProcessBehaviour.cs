@@ -133,7 +133,7 @@ public abstract class OneProcessBehaviour(OneProcessFixture fixture)
 
         Assert.Equal(["dc1", "dc2", "dc3"], answers.Select(answer => answer["datacenter"]));
         Assert.Single(answers.Select(answer => answer["storeId"]).Distinct());
-        Assert.All(answers, answer => Assert.Equal(1, JsonDocument.Parse(answer.Body).RootElement.GetProperty("buckets").GetArrayLength()));
+        Assert.All(answers, answer => Assert.Equal(1, JsonElement.Parse(answer.Body).GetProperty("buckets").GetArrayLength()));
     }
 
     [Theory]

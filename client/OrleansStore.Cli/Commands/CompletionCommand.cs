@@ -49,12 +49,13 @@ internal sealed class CompletionCommand : CliCommand
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        await session.Output.WriteLineAsync(arguments.GetValue(_shell) switch
+        var script = arguments.GetValue(_shell) switch
         {
             Shell.Bash => Bash,
             Shell.Zsh => Zsh,
             _ => PowerShell,
-        });
+        };
+        await session.Output.WriteLineAsync(script, cancellationToken);
         return ExitCode.Ok;
     }
 

@@ -21,6 +21,9 @@ internal sealed class MessageWriter(TextWriter output) : TextWriter
 
     public override void WriteLine(string? value) => Try(() => output.WriteLine(value));
 
+    // The overloads with a cancellation token end here. A line must be one write, or those of two threads could mix.
+    public override void WriteLine(ReadOnlySpan<char> buffer) => WriteLine(buffer.ToString());
+
     public override void Flush() => Try(output.Flush);
 
     private static void Try(Action write)

@@ -99,7 +99,7 @@ internal sealed class PrefixDeletionOptions
     /// <summary>Asks the user at the terminal, and returns whether the answer is yes.</summary>
     public static async Task<bool> ConfirmAsync(CliSession session, string question, CancellationToken cancellationToken)
     {
-        await session.Host.Error.WriteAsync(TerminalText.Plain($"{question} [y/N] "));
+        await session.Host.Error.WriteAsync(TerminalText.Plain($"{question} [y/N] "), cancellationToken);
         using var answer = new StreamReader(session.Host.Input, leaveOpen: true);
         return await answer.ReadLineAsync(cancellationToken).AsTask().WaitAsync(cancellationToken) is { } line
             && line.Trim().ToUpperInvariant() is "Y" or "YES";

@@ -90,11 +90,7 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
 
         using var key = (IDisposable?)certificate.GetECDsaPrivateKey() ?? certificate.GetRSAPrivateKey();
         return key is ECDsaCng { Key.IsEphemeral: true } or RSACng { Key.IsEphemeral: true }
-#if NET9_0_OR_GREATER
             ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null)
-#else
-            ? new X509Certificate2(certificate.Export(X509ContentType.Pkcs12))
-#endif
             : certificate;
     }
 }

@@ -32,7 +32,7 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueS
     {
         options ??= ClientSettings.Of(store).Json ?? JsonSerializerOptions.Default;
         options.MakeReadOnly(populateMissingResolver: true);
-        return new((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+        return new(options.GetTypeInfo<T>());
     }
 
     public byte[] Serialize(T value) => Storing(value, static (self, value) => self.Codec.Write(value));

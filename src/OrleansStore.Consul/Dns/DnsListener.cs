@@ -20,7 +20,7 @@ internal sealed partial class DnsListener : IHostedLifecycleService, IDisposable
 
     private static readonly TimeSpan TcpIdleTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly DnsResolver _resolver;
+    private readonly RegistryResolver _resolver;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Meter _meter;
@@ -29,7 +29,7 @@ internal sealed partial class DnsListener : IHostedLifecycleService, IDisposable
     private ListenOptions? _endpoint;
     private UdpPort? _udp;
 
-    public DnsListener(DnsResolver resolver, string datacenter, TimeProvider time, ILogger logger)
+    public DnsListener(RegistryResolver resolver, string datacenter, TimeProvider time, ILogger logger)
     {
         (_resolver, _time, _logger) = (resolver, time, logger);
         _meter = new Meter("OrleansStore.Consul.Dns", version: null, tags: [new("datacenter", datacenter)]);

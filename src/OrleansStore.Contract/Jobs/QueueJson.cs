@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
 
 namespace OrleansStore.Contract.Jobs;
@@ -18,7 +17,7 @@ internal static class QueueJson
 
     /// <exception cref="JsonException">The text is not such an answer.</exception>
     public static T Read<T>(ReadOnlySpan<byte> json) =>
-        JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T))) ?? throw new JsonException("The body is null.");
+        JsonSerializer.Deserialize(json, Options.GetTypeInfo<T>()) ?? throw new JsonException("The body is null.");
 
     /// <summary>Reads a record that any program may have written. Returns null if it has another form.</summary>
     public static T? TryReadRecord<T>(ReadOnlySpan<byte> json)
@@ -27,7 +26,7 @@ internal static class QueueJson
         try
         {
             return json.Length <= QueueLimits.MaxPageBytes && Utf8.IsValid(json)
-                ? JsonSerializer.Deserialize(Utf8Text.WithoutMark(json), (JsonTypeInfo<T>)RecordOptions.GetTypeInfo(typeof(T)))
+                ? JsonSerializer.Deserialize(Utf8Text.WithoutMark(json), RecordOptions.GetTypeInfo<T>())
                 : null;
         }
         catch (JsonException)

@@ -26,7 +26,7 @@ internal sealed class OperationDescriber : IOpenApiOperationTransformer
         operation.Security = SecuritySchemes.Of(route.Entry, context.Document!);
         if (metadata.OfType<ApiBody>().Any(static body => body.Json is null))
         {
-            var content = new Dictionary<string, OpenApiMediaType> { [Texts.DefaultContentType] = BodyOf(Texts.DefaultContentType) };
+            var content = new Dictionary<string, IOpenApiMediaType> { [Texts.DefaultContentType] = BodyOf(Texts.DefaultContentType) };
             operation.RequestBody = new OpenApiRequestBody { Content = content };
         }
 

@@ -136,5 +136,5 @@ public sealed class ExportTests
         : ScriptedReply.Problem(503, "unavailable", ("Retry-After", "1")));
 
     private static IEnumerable<string> KeysOf(IEnumerable<string> lines) =>
-        lines.Select(line => System.Text.Json.JsonDocument.Parse(line).RootElement.GetProperty("key").GetString()!);
+        lines.Select(line => System.Text.Json.JsonElement.Parse(line).GetProperty("key").GetString()!);
 }

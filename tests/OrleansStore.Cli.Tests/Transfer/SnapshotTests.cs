@@ -63,7 +63,7 @@ public sealed class SnapshotTests(ReplicatedStoreFixture real) : IClassFixture<R
         }
 
         static IEnumerable<string> KeysOf(CliResult result) =>
-            result.Lines.Select(static line => System.Text.Json.JsonDocument.Parse(line).RootElement.GetProperty("key").GetString()!);
+            result.Lines.Select(static line => System.Text.Json.JsonElement.Parse(line).GetProperty("key").GetString()!);
     }
 
     /// <summary>Runs an action before it takes the first bytes, as if a slow disk had delayed them.</summary>

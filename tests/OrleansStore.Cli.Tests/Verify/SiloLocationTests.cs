@@ -15,8 +15,8 @@ public sealed class SiloLocationTests : IDisposable
     [InlineData("packages/orleansstore.cli/1.0.0", "packages/orleansstore.server.any/1.0.0")]
     public void Find_ReturnsTheServer_ThatIsInstalledWithTheTool(string tool, string server)
     {
-        var toolFolder = Path.GetDirectoryName(Create($"{tool}/tools/net10.0/any/ostore.dll"))!;
-        var expected = Create($"{server}/tools/net10.0/any/OrleansStore.Silo.dll");
+        var toolFolder = Path.GetDirectoryName(Create($"{tool}/tools/net11.0/any/ostore.dll"))!;
+        var expected = Create($"{server}/tools/net11.0/any/OrleansStore.Silo.dll");
 
         Assert.Equal(expected, SiloLocation.Find(given: null, toolFolder, searchPath: null));
     }

@@ -34,7 +34,7 @@ internal static class VectorFolder
         var cases = new List<VectorCase>();
         foreach (var file in Directory.GetFiles(Path, "*.json").Order(StringComparer.Ordinal))
         {
-            var root = JsonDocument.Parse(File.ReadAllBytes(file)).RootElement;
+            var root = JsonElement.Parse(File.ReadAllBytes(file));
             var schema = root.TryGetProperty("schema", out var name) ? name.GetString() : null;
             var (kind, list) = schema switch
             {

@@ -119,7 +119,7 @@ public sealed class DnsTests(ConsulFixture store) : IClassFixture<ConsulFixture>
         var hosts = await dns.QueryAsync($"{service}.service.consul", QueryType.A);
         var services = await dns.QueryAsync($"{service}.service.consul", QueryType.SRV);
 
-        Assert.IsType<CNameRecord>(hosts.Answers[0]);
+        Assert.IsType<DnsClient.Protocol.CNameRecord>(hosts.Answers[0]);
         Assert.Equal(expected, hosts.Answers.ARecords().Select(static record => record.Address));
         Assert.Equal(expected, services.Additionals.ARecords().Select(static record => record.Address));
     }

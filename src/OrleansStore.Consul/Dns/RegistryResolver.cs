@@ -11,7 +11,7 @@ namespace OrleansStore.Consul.Dns;
 
 /// <summary>Answers questions from what this process knows of the registry, also without a majority.</summary>
 /// <remarks>DNS has no credentials, so every query has the rights of the anonymous user. Safe for concurrent use.</remarks>
-internal sealed class DnsResolver(IStoreService store, ServiceRegistry registry)
+internal sealed class RegistryResolver(IStoreService store, ServiceRegistry registry)
 {
     private const int MaxAliases = 3;
     private const int MaxTargets = 1024;
