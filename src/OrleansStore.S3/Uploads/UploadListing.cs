@@ -24,13 +24,16 @@ internal static class UploadListing
         var (uploads, hasMore) = query.Limit == 0
             ? ([], false)
             : await exchange.ExecuteAsync(new ListUploadsRequest(query.PathOf(query.Prefix)) { After = after, Limit = query.Limit });
+
+        // Some clients ask for another page whenever there is a next marker.
+        var last = hasMore ? uploads.LastOrDefault() : null;
         await exchange.AnswerAsync(Element(
             "ListMultipartUploadsResult",
             Element("Bucket", exchange.Name.Bucket),
             query.Text("KeyMarker", keyMarker),
             Element("UploadIdMarker", idMarker),
-            query.Text("NextKeyMarker", uploads.IsEmpty ? "" : query.KeyOf(GroupOf(query, uploads[^1].Path) ?? uploads[^1].Path)),
-            Element("NextUploadIdMarker", uploads.LastOrDefault()?.Id),
+            query.Text("NextKeyMarker", last is null ? "" : query.KeyOf(GroupOf(query, last.Path) ?? last.Path)),
+            Element("NextUploadIdMarker", last?.Id),
             query.Text("Prefix", query.Prefix),
             Element("MaxUploads", query.RequestedLimit),
             query.Describe(hasMore),
