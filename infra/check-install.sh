@@ -62,7 +62,7 @@ build_app_host() {
   cat >AppHost/AppHost.csproj <<PROJECT
 <Project Sdk="Aspire.AppHost.Sdk/$(version_of Aspire.Hosting)">
   <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
-  <ItemGroup><ProjectReference Include="../Web/Web.csproj" /></ItemGroup>
+  <ItemGroup><PackageReference Include="Aspire.Hosting.Dotnet" Version="$(version_of Aspire.Hosting)" /></ItemGroup>
 </Project>
 PROJECT
   echo '{"Urls": "http://127.0.0.1:5401"}' >Web/appsettings.json

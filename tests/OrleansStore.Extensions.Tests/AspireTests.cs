@@ -16,7 +16,9 @@ public sealed class AspireTests
         using var folder = new TestFolder();
         using var program = new ReadmeProgram();
         using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(4));
-        await File.WriteAllTextAsync(folder.Child("Web.csproj"), "<Project />");
+        Directory.CreateDirectory(folder.Child("AppHost"));
+        Directory.CreateDirectory(folder.Child("Web"));
+        await File.WriteAllTextAsync(folder.Child("Web/Web.csproj"), """<Project Sdk="Microsoft.NET.Sdk" />""");
         await program.CompileAsync("OrleansStore.Aspire.Hosting/README.md", generated: GeneratedCode(folder));
 
         // The orchestrator looks for a container engine even if no resource needs one. It must not find that of this machine.
@@ -28,7 +30,7 @@ public sealed class AspireTests
         var store = builder.CreateResourceBuilder<OrleansStoreResource>("orleansstore")
             .WithCommand(Path.ChangeExtension(BuiltFiles.Output("silo", "OrleansStore.Silo"), null));
         AddSilo(builder, store).WaitFor(store).WithEnvironment("ConnectionStrings__orleansstore", $"{store};Timeout=60");
-        var web = builder.CreateResourceBuilder<ProjectResource>("web").WithExplicitStart().Resource;
+        var web = builder.CreateResourceBuilder<ExecutableResource>("web").WithExplicitStart().Resource;
         await using var application = await builder.BuildAsync(deadline.Token);
 
         await application.StartAsync(deadline.Token);
@@ -45,7 +47,7 @@ public sealed class AspireTests
         Assert.Equal("/console", console.AbsolutePath);
         using var browser = new HttpClient();
         Assert.Equal("hello", await browser.GetStringAsync(new Uri(console, "/v1/kv/greeting")));
-        Assert.True(Directory.Exists(folder.Child("obj/orleansstore/orleansstore/dc1")));
+        Assert.True(Directory.Exists(folder.Child("AppHost/obj/orleansstore/orleansstore/dc1")));
         await Until.TrueAsync(
             "the silo has joined its cluster",
             async () => await container.GetRequiredService<IStore>().ScanAsync(ScanOptions.OfPrefix("orleans/clusters/") with { IncludeValues = true })
@@ -91,9 +93,7 @@ public sealed class AspireTests
     private static string GeneratedCode(TestFolder folder) => $$"""
         global using Aspire.Hosting;
         [assembly: System.Reflection.AssemblyMetadata("dcpclipath", @"{{AspireFactAttribute.Orchestrator}}")]
-        [assembly: System.Reflection.AssemblyMetadata("apphostprojectpath", @"{{folder.Path}}")]
+        [assembly: System.Reflection.AssemblyMetadata("apphostprojectpath", @"{{folder.Child("AppHost")}}")]
         [assembly: System.Reflection.AssemblyMetadata("aspiredashboardpath", "unused, because tests have no dashboard")]
-        namespace Projects;
-        public class Web : IProjectMetadata { public string ProjectPath => @"{{folder.Child("Web.csproj")}}"; }
         """;
 }
