@@ -28,8 +28,10 @@ public sealed class ProcessBoundaryTests
         await BashScript.RunAsync(
             """
             exits 1 ostore get a >&- 2> messages; grep 'Standard output is closed' messages
-            exits 1 ostore put a - <&- 2> messages; grep 'Standard input is closed' messages
-            [ "$(ostore get a <&- 2>&-)" = x ]
+            [ "$(ostore get a 2>&-)" = x ]
+
+            # The runtime does not start without standard input. In any case, a closed stream must not count as an empty value.
+            if ostore put a - <&- 2> messages; then exit 1; fi; grep -E 'Failed to create CoreCLR|Standard input is closed' messages
             """,
             server.Address);
     }

@@ -47,10 +47,7 @@ public sealed class PackageTests : IDisposable
         Assert.Equal(("OrleansStore.Client", "MIT", "README.md"), (Value("id"), Value("license"), Value("readme")));
         var dependencies = metadata.Descendants().Where(element => element.Name.LocalName == "dependency").Select(element => element.Attribute("id")!.Value)
             .Order();
-        Assert.Equal(
-            ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.FileProviders.Abstractions",
-                "Microsoft.Extensions.FileSystemGlobbing", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options",
-                "OrleansStore.Abstractions", "OrleansStore.Contract"], dependencies);
+        Assert.Equal(["Microsoft.Extensions.FileSystemGlobbing", "OrleansStore.Abstractions", "OrleansStore.Contract"], dependencies);
         Assert.DoesNotContain(metadata.Descendants(), element => element.Name.LocalName == "frameworkReference");
         return (names, Value("version")!);
     }

@@ -30,6 +30,7 @@ internal static class ExampleCompiler
         await File.WriteAllLinesAsync(Path.Combine(folder, "Usings.cs"), callsGrains ? usings.Append(OrleansGeneratedCode) : usings);
 
         var references = Directory.GetFiles(RuntimeEnvironment.GetRuntimeDirectory(), "System.*.dll")
+            .Concat(Directory.GetFiles(RuntimeEnvironment.GetRuntimeDirectory(), "Microsoft.Extensions.*.dll"))
             .Where(path => !path.Contains(".Native.", StringComparison.Ordinal))
             .Concat(callsGrains ? CopyGrainClient(folder) : CopyHttpClient(folder));
         await BuiltFiles.RunAsync(
