@@ -87,9 +87,9 @@ public sealed class QueueTests(ConsoleFixture console)
     [BrowserFact]
     public async Task CancelAll_StopsAfterTheRunningRequest_WhenItsDialogIsClosed()
     {
-        var jobs = Enumerable.Range(0, 300).Select(number => $"/v1/kv/many/@queue/waiting/20200101T000000.0000000Z-{number}");
+        var jobs = Enumerable.Range(0, 300).Select(number => $"/v1/kv/halted/@queue/waiting/20200101T000000.0000000Z-{number}");
         await Parallel.ForEachAsync(jobs, async (path, _) => await console.ChangeAsync("PUT", path, """{"value":1}"""));
-        await using var tab = await console.OpenAsync("queues?name=many&state=due");
+        await using var tab = await console.OpenAsync("queues?name=halted&state=due");
         var (sent, closed) = (new TaskCompletionSource(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         await tab.Page.RouteAsync(url => new Uri(url).Segments is [.., "cancel"], async route =>
         {
