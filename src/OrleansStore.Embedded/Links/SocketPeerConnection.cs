@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using OrleansStore.Datacenters.Links;
@@ -34,7 +35,16 @@ internal sealed class SocketPeerConnection(
         }
 
         _tls = new SslStream(new DuplexStream(context.Transport), leaveInnerStreamOpen: false);
-        await authenticate(_tls, cancellationToken);
+        try
+        {
+            await authenticate(_tls, cancellationToken);
+        }
+        catch (AuthenticationException failure) when (failure.InnerException is not null)
+        {
+            // The message goes into logs and the readiness report, and the outer one only points to the inner one.
+            throw new AuthenticationException($"The TLS handshake failed: {failure.GetBaseException().Message}", failure);
+        }
+
         _peerCertificate = (X509Certificate2?)_tls.RemoteCertificate;
         Input = PipeReader.Create(_tls, ReaderOptions);
         Output = PipeWriter.Create(_tls, WriterOptions);
