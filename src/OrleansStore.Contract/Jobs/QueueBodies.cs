@@ -76,12 +76,12 @@ internal sealed record AttemptAnswer(string State, WallTime? At = null);
 /// <param name="At">Only for rescheduling: when the jobs are due.</param>
 /// <param name="Now">Replaces the server's clock, for tests.</param>
 internal sealed record SelectionBody(
-    StoreKey? Key = null, string? Id = null, string? State = null, StoreKey? Through = null, TimeSpan? Delay = null, WallTime? At = null, WallTime? Now = null);
+    StoreKey? Key = null, string? Id = null, string? State = null, string? Through = null, TimeSpan? Delay = null, WallTime? At = null, WallTime? Now = null);
 
 /// <summary>The result of cancelling, retrying or rescheduling jobs.</summary>
-/// <param name="Count">How many jobs this request has changed. A job that is rescheduled to an earlier time can move again on a later page.</param>
+/// <param name="Count">How many jobs this request has changed.</param>
 /// <param name="Through">Present if more jobs are left. Repeat the request with it.</param>
-internal sealed record SelectionAnswer(int Count, StoreKey? Through = null);
+internal sealed record SelectionAnswer(int Count, string? Through = null);
 
 /// <summary>The query of a request that reads a list or the counts.</summary>
 /// <param name="Filter">The state of the jobs, or the prefix of the names of the queues.</param>

@@ -85,6 +85,8 @@ public sealed class QueueRouteTests(LayerStore fixture) : IClassFixture<LayerSto
     [InlineData("cancel", "{}", "Give one of")]
     [InlineData("cancel", """{"state":"due","id":"a"}""", "Give one of")]
     [InlineData("cancel", """{"state":"due","through":"other"}""", "another selection")]
+    [InlineData("cancel", """{"state":"due","through":"1.ZGVhZC8"}""", "another selection")]
+    [InlineData("cancel", """{"state":"due","through":"999999999999999999.d2FpdGluZy8x"}""", "another selection")]
     [InlineData("retry", """{"state":"running"}""", "only be cancelled")]
     [InlineData("reschedule", """{"state":"due"}""", "needs 'delay'")]
     [InlineData("jobs?state=lost", null, "The state must be")]
@@ -108,21 +110,26 @@ public sealed class QueueRouteTests(LayerStore fixture) : IClassFixture<LayerSto
     public async Task AllJobsOfAState_AreSteeredInPages()
     {
         await fixture.Client.Queue<int>(_name).EnqueueManyAsync(Enumerable.Range(0, 600), TimeSpan.FromDays(1));
-        foreach (var (action, state) in new[] { ("retry", "delayed"), ("cancel", "waiting") })
-        {
-            var (count, through) = (0, "");
-            do
-            {
-                var page = await OkAsync(action, $$"""{"state":"{{state}}"{{through}}}""");
-                count += page.GetProperty("count").GetInt32();
-                through = page.TryGetProperty("through", out var next) ? $",\"through\":\"{next}\"" : "";
-            }
-            while (through.Length > 0);
 
-            Assert.Equal(600, count);
-        }
-
+        Assert.Equal(600, await SteerAllAsync("retry", "delayed"));
+        Assert.Equal(600, await SteerAllAsync("cancel", "waiting"));
         Assert.Empty(await fixture.Client.DumpAsync(_name));
+    }
+
+    [Theory]
+    [InlineData("delayed", "\"delay\":\"1h\"")]
+    [InlineData("delayed", "\"delay\":\"48h\"")]
+    [InlineData("waiting", "\"delay\":\"0s\"")]
+    [InlineData("waiting", "\"at\":\"2000-01-01T00:00:00Z\"")]
+    public async Task ReschedulingAState_MovesEachJobOnce_ToTheSameTime(string state, string time)
+    {
+        await fixture.Client.Queue<int>(_name).EnqueueManyAsync(Enumerable.Range(0, 600), TimeSpan.FromDays(1));
+
+        Assert.Equal(600, await SteerAllAsync("reschedule", state, $",{time}"));
+
+        var jobs = (await OkAsync("jobs?state=waiting&limit=1000")).GetProperty("items").EnumerateArray().ToArray();
+        Assert.Equal(600, jobs.Length);
+        Assert.Single(jobs.DistinctBy(job => job.GetProperty("at").GetString()));
     }
 
     // In queue-jobs-worker, the recovery of stalled jobs could take one whose claim had just been renewed.
@@ -140,6 +147,20 @@ public sealed class QueueRouteTests(LayerStore fixture) : IClassFixture<LayerSto
             Assert.Equal((await renewal).Status == HttpStatusCode.OK ? 0 : 1, (await takeover).GetProperty("jobs").GetArrayLength());
             Assert.Equal(1, (await OkAsync("cancel", """{"state":"running"}""")).GetProperty("count").GetInt32());
         }
+    }
+
+    private async Task<int> SteerAllAsync(string action, string state, string members = "")
+    {
+        var (count, through) = (0, "");
+        do
+        {
+            var page = await OkAsync(action, $$"""{"state":"{{state}}"{{members}}{{through}}}""");
+            count += page.GetProperty("count").GetInt32();
+            through = page.TryGetProperty("through", out var next) ? $",\"through\":\"{next}\"" : "";
+        }
+        while (through.Length > 0);
+
+        return count;
     }
 
     private async Task<JsonElement> OkAsync(string path, string? body = null, string? idempotencyKey = null)

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using OrleansStore.Contract.Jobs;
 using OrleansStore.Names;
 using OrleansStore.Service.Pipeline;
@@ -106,6 +107,14 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
         "dead" => (Keys.Dead, null, null),
         _ => throw Invalid("The state must be due, delayed, waiting, running or dead."),
     };
+
+    /// <summary>Returns a position in a scan of the queue as text.</summary>
+    protected string CursorAt(ReadOnlySpan<byte> position) => Base64Url.EncodeToString(position[Keys.All.Length..]);
+
+    /// <summary>Returns the position that a cursor names; null if it is not from a scan with this prefix.</summary>
+    protected byte[]? PositionOf(string cursor, byte[] prefix) => Base64Url.IsValid(cursor)
+        && (byte[])[.. Keys.All, .. Base64Url.DecodeFromChars(cursor)] is { Length: <= StoreLimits.MaxKeyBytes + 1 } position
+        && position.AsSpan().StartsWith(prefix) ? position : null;
 
     /// <summary>Returns the time that a delay or a time in a body names. A time in the past means now.</summary>
     protected static WallTime DueOf(TimeSpan? delay, WallTime? at, WallTime now) =>

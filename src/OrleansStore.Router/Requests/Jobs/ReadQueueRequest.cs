@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Text.Json;
 using OrleansStore.Contract.Jobs;
 using OrleansStore.Service.Routing.Jobs;
@@ -20,19 +19,14 @@ internal sealed class ReadQueueRequest(QueueCall call) : QueueRequest(call, iden
 
         var (prefix, start, end) = Call.Action == QueueAction.ListJobs ? RangeOf(Query.Filter ?? "waiting", now) : (Keys.Schedules, null, null);
         var limit = Query.Limit is >= 1 and <= ScanRequest.MaxLimit ? Query.Limit : throw Invalid($"The limit is from 1 to {ScanRequest.MaxLimit}.");
-        var position = ReadCursor(prefix);
+        var position = Query.Cursor is { Length: > 0 } cursor ? PositionOf(cursor, prefix) ?? throw Invalid("The cursor is not from this list.") : null;
         start = position.AsSpan().SequenceCompareTo(start) > 0 ? position : start;
         var page = await steps.ScanAsync(new ScanRequest(NamespaceId.Default, prefix, start, end, limit, QueueLimits.MaxPageBytes));
-        var next = page.Next is { } key ? Base64Url.EncodeToString(key.Span[Keys.All.Length..]) : null;
+        var next = page.Next is { } key ? CursorAt(key.Span) : null;
         return Call.Action == QueueAction.ListJobs
             ? new JobsAnswer([.. page.Records.Select(record => Describe(new StoredJob(record), prefix, now))], next)
             : new SchedulesAnswer([.. page.Records.Select(ScheduleFiring.Read).OfType<ScheduleEntry>()], next);
     }
-
-    private byte[]? ReadCursor(byte[] prefix) => Query.Cursor is not { Length: > 0 } cursor ? null
-        : Base64Url.IsValid(cursor) && (byte[])[.. Keys.All, .. Base64Url.DecodeFromChars(cursor)] is { Length: <= StoreLimits.MaxKeyBytes + 1 } position
-            && position.AsSpan().StartsWith(prefix) ? position
-        : throw Invalid("The cursor is not from this list.");
 
     private JobEntry Describe(StoredJob stored, byte[] prefix, WallTime now)
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansStore.Contract.Jobs;
 using OrleansStore.Service.Routing.Jobs;
 
@@ -7,12 +8,13 @@ namespace OrleansStore.Service.Requests.Jobs;
 internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity) : QueueRequest(call, identity)
 {
     private const int PageSize = 256;
+    private const string ForeignThrough = "The value of 'through' is from another selection.";
 
     private SelectionBody Body => (SelectionBody)Call.Body;
 
     protected override async Task<object> RunAsync(QueueSteps steps, CancellationToken cancellationToken)
     {
-        var now = Body.Now ?? Router.Wall;
+        var (now, cursor) = Body.Through is { } through ? ReadThrough(through) : (Body.Now ?? Router.Wall, null);
         if ((Body is { Delay: null, At: null }) == (Call.Action == QueueAction.Reschedule))
         {
             throw Invalid("Rescheduling needs 'delay' or 'at', and no other request takes them.");
@@ -24,10 +26,17 @@ internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity)
             { Key: { } key, Id: null, State: null, Through: null } => SteerAsync(steps, CheckKey(key), () => steps.ReadAsync(key), due),
             { Key: null, Id: { } id, State: null, Through: null } when Keys.Reservation(CheckId(id)) is var reservation =>
                 SteerAsync(steps, reservation, async () => await steps.FindHolderAsync(await steps.ReadAsync(reservation)), due),
-            { Key: null, Id: null, State: { } state } => SteerPageAsync(steps, state, now, due),
+            { Key: null, Id: null, State: { } state } => SteerPageAsync(steps, state, cursor, now, due),
             _ => throw Invalid("Give one of 'key', 'id' and 'state'. Only 'state' goes with 'through'."),
         });
     }
+
+    private static string WriteThrough(WallTime started, string cursor) => FormattableString.Invariant($"{started.UnixMilliseconds}.{cursor}");
+
+    private static (WallTime Started, string? Cursor) ReadThrough(string through) => through.Split('.', 2) is [var time, var cursor]
+        && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds) && milliseconds <= WallTime.MaxUnixMilliseconds
+            ? (new WallTime(milliseconds), cursor)
+            : throw Invalid(ForeignThrough);
 
     private StoreKey CheckKey(StoreKey key)
     {
@@ -51,21 +60,26 @@ internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity)
             : throw new StoreException(ErrorCode.NotFound, "The queue has no such job. It may have started, moved or ended.");
 
     /// <summary>The pages go backwards, so the sequence of requests ends even if jobs keep arriving, or keep dying after their retry.</summary>
-    private async Task<SelectionAnswer> SteerPageAsync(QueueSteps steps, string state, WallTime now, WallTime due)
+    /// <remarks>
+    /// A job that moves to an earlier time appears again on a later page. All pages therefore use the clock of the first, and skip the jobs that already have
+    /// the new time.
+    /// </remarks>
+    private async Task<SelectionAnswer> SteerPageAsync(QueueSteps steps, string state, string? cursor, WallTime now, WallTime due)
     {
         var (prefix, start, end) = RangeOf(state == "waiting" && Call.Action == QueueAction.Retry ? "delayed" : state, now);
         RequireMovable(prefix);
         var scan = new ScanRequest(NamespaceId.Default, prefix, start, end, PageSize, QueueLimits.MaxPageBytes) { IsDescending = true };
-        if (Body.Through is { } through)
+        if (cursor is not null)
         {
-            scan = !through.Bytes.Span.StartsWith(prefix) ? throw Invalid("The value of 'through' is from another selection.")
-                : end is null || through.Bytes.Span.SequenceCompareTo(end) < 0 ? scan.ContinueAt(through.Bytes)
-                : scan;
+            var position = PositionOf(cursor, prefix) is { Length: <= StoreLimits.MaxKeyBytes } key ? key : throw Invalid(ForeignThrough);
+            scan = end is null || position.SequenceCompareTo(end) < 0 ? scan.ContinueAt(position) : scan;
         }
 
         var page = await steps.ScanAsync(scan);
-        var statuses = await steps.MoveAsync([.. page.Records.Reverse().Select(record => Plan(steps, record, due)).OfType<JobMove>()]);
-        return new SelectionAnswer(statuses.Count(QueueSteps.IsApplied), page.Next is { } next ? new StoreKey(NamespaceId.Default, next) : null);
+        var skipsMoved = prefix == Keys.Waiting && Call.Action != QueueAction.Cancel;
+        var records = page.Records.Where(record => !skipsMoved || QueueKeys.TimeOf(prefix, record.Key) != due);
+        var statuses = await steps.MoveAsync([.. records.Reverse().Select(record => Plan(steps, record, due)).OfType<JobMove>()]);
+        return new SelectionAnswer(statuses.Count(QueueSteps.IsApplied), page.Next is { } next ? WriteThrough(now, CursorAt(next.Span)) : null);
     }
 
     /// <summary>Returns null for a record that cannot run because it is not a job. A dead job gets all its attempts back.</summary>
