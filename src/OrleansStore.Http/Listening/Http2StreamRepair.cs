@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansStore.Http.Listening;
 
-/// <summary>Works around a race in Kestrel 10.0 that loses the HTTP/2 response after one that was larger than the client's window.</summary>
+/// <summary>Works around a race in Kestrel 11.0 that loses the HTTP/2 response after one that was larger than the client's window.</summary>
 /// <remarks>
 /// <para>A window update can schedule a stream whose last frame has just been written. The write loop skips that stream, but leaves it marked as scheduled.
 /// Kestrel reuses the object for a later request, whose response is then never scheduled. No public API clears the mark or prevents the reuse.</para>
