@@ -166,6 +166,30 @@ public sealed class TableRecoveryTests : IDisposable
     }
 
     [Fact]
+    public void DamagedReplica_IsReported_UntilItsBucketHasMovedAway()
+    {
+        Create(datacenters: 4, scrubInterval: Often);
+        _store.DiskOf(3).LacksRoom = operation => operation.Path.Contains("snap", StringComparison.Ordinal);
+        Flip(3);
+        _store.RunUntil(() => WarningOf(3) is not null);
+        var (silo, epoch) = (_store[3].Buckets, _store[3].Buckets.Placement.Topology.Epoch);
+        Change(_store, 3, new DatacenterChange(DatacenterChangeKind.Drain, "dc3"));
+        _store.RunUntil(() => silo.Placement.Topology.Epoch > epoch);
+
+        // The drain could still be cancelled, and the replica would then count as a copy again.
+        silo.Placement.AllBuckets.ToList().ForEach(bucket => _store.Run(3, async () => await silo.CloseAsync(bucket)));
+        Assert.NotNull(WarningOf(3));
+
+        // The replica has dropped its records, but cannot store that yet.
+        AwaitMoves(_store, 1);
+        _store.World.RunFor(Often);
+        Assert.NotNull(WarningOf(3));
+
+        _store.DiskOf(3).LacksRoom = null;
+        _store.RunUntil(() => WarningOf(3) is null && !_store.DiskOf(3).Files().Any(static file => Path.GetExtension(file.Path) == ".table"));
+    }
+
+    [Fact]
     public void DamagedReplica_WaitsForTheOtherFullCopy_BesideAWitness()
     {
         Create(scrubInterval: Often, policy: new KeyspacePolicy { Synchronous = ["dc1", "dc2"], Witness = "dc3" });

@@ -53,6 +53,8 @@ internal sealed class ReplicaLifecycle(
     /// <summary>Whether <see cref="TryStart"/> can be called.</summary>
     public bool HasFinishedLoading => _loader.HasResult;
 
+    private bool HasStoredTables => services.Storage.Current?.Snapshots.Newest(bucket) is { TableMark: not 0 };
+
     /// <summary>Queues the load of the replica. A turn is scheduled when it has finished.</summary>
     public void BeginLoading(bool isForPeer)
     {
@@ -142,7 +144,12 @@ internal sealed class ReplicaLifecycle(
             ReportDroppedHistory(replica);
         }
 
-        Repair.EndIfDone(replica);
+        // A replica that has moved away wants no repair, but it depends on the damaged tables until it has stored its log-only snapshot.
+        if (Repair.IsPending && !(replica.Applied <= replica.LeftUpTo && HasStoredTables))
+        {
+            Repair.EndIfDone(replica);
+        }
+
         Share.Publish(replica);
         ReportSplitStage(replica.Split.Stage);
     }
@@ -293,10 +300,10 @@ internal sealed class ReplicaLifecycle(
         ReleasePermission();
     }
 
-    // On a local disk the damage outlasts the activation, so the replica must not count as a copy again.
+    // On a local disk the damage lasts as long as the tables, even if the bucket is moving away: the next topology may assign it to this silo again.
     private void ForgetDamageIfGone()
     {
-        if (services.Gate.IsShared || (services.Topology.Placement is var map && !(map.Contains(bucket) && map.IsHeldBy(bucket, services.Topology.Local))))
+        if (services.Gate.IsShared || !services.Topology.Placement.Contains(bucket) || !HasStoredTables)
         {
             Repair.Forget();
         }
