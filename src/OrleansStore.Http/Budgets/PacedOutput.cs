@@ -59,13 +59,23 @@ internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
     // Await the disposal of the timer. If it fired late, it would abort the next request on the connection.
     private async ValueTask AwaitAsync(ValueTask<FlushResult> flush)
     {
-        await using (budget.Time.CreateTimer(_ => Disconnect(), null, StallTimeout, Timeout.InfiniteTimeSpan))
-        await using (YieldsMemory ? budget.Time.CreateTimer(_ => DisconnectIfScarce(), null, ScarceStallTimeout, ScarceStallTimeout) : null)
+        try
         {
-            await flush;
-        }
+            await using (budget.Time.CreateTimer(_ => Disconnect(), null, StallTimeout, Timeout.InfiniteTimeSpan))
+            await using (YieldsMemory ? budget.Time.CreateTimer(_ => DisconnectIfScarce(), null, ScarceStallTimeout, ScarceStallTimeout) : null)
+            {
+                await flush;
+            }
 
-        http.RequestAborted.ThrowIfCancellationRequested();
+            http.RequestAborted.ThrowIfCancellationRequested();
+        }
+        catch (OperationCanceledException)
+        {
+            // The server frees the unsent bytes in work that it has only queued, so the reservation must last until that has had its turn. If thousands
+            // of clients leave at once, one reservation would otherwise pass from each to the next, and fill the buffers of all their connections.
+            await Task.Yield();
+            throw;
+        }
     }
 
     private void DisconnectIfScarce()
