@@ -15,8 +15,11 @@ internal static class LargeArrays
     private const double CollectedShare = 0.6;
     private const int GarbageDivisor = 16;
 
-    // The pauses take at most a second for each gigabyte, even if the heap is full of live objects.
+    // The pauses take at most a second for each gigabyte, as long as the free memory allows that.
     private const long BytesPerPausedMillisecond = 1 << 20;
+
+    // The rest of the free memory is for the gaps between large arrays, and for small objects.
+    private const int FreeDivisor = 4;
 
     private static readonly long LimitBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
     private static readonly Lock Gate = new();
@@ -38,8 +41,13 @@ internal static class LargeArrays
             {
                 var paused = GC.GetTotalPauseDuration();
                 GC.Collect();
-                _allowance = Math.Max(LimitBytes / GarbageDivisor, (long)(GC.GetTotalPauseDuration() - paused).TotalMilliseconds * BytesPerPausedMillisecond);
+                _allowance = AllowanceAfter(GC.GetTotalPauseDuration() - paused, GC.GetTotalMemory(forceFullCollection: false), LimitBytes);
             }
         }
     }
+
+    /// <summary>Returns the bytes that may be allocated between a collection and the next one.</summary>
+    /// <remarks>A pause is also long if the process had no processor, so its length alone must not let the garbage grow up to the limit.</remarks>
+    public static long AllowanceAfter(TimeSpan pause, long liveBytes, long limitBytes) => Math.Max(
+        limitBytes / GarbageDivisor, Math.Min((long)pause.TotalMilliseconds * BytesPerPausedMillisecond, (limitBytes - liveBytes) / FreeDivisor));
 }
