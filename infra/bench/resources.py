@@ -56,6 +56,7 @@ class Row:
     callers: int = 48  # How many create or release at the same time. Users and credentials change one at a time.
     prepare: Callable[[Fronts], Awaitable[object]] = nothing
     wake: Callable[[Fronts, int], Awaitable[object]] = nothing  # Makes a change that concerns all held things.
+    flags: tuple[str, ...] = ()  # Further flags of the server.
 
 
 def text(data: bytes | str) -> str:
@@ -235,12 +236,14 @@ def change_watched(fronts: Fronts, number: int) -> Awaitable[object]:
     return fronts.http("PUT", f"{TENANT}/kv/watched/{number}", LARGE if number % 8 == 7 else SMALL)
 
 
+# Deleted users and roles stay in the history of `default`. A growing keyspace gives its only bucket so much history that it would look like a leak.
+SHORT_HISTORY = ("--buckets", "64")
 ROWS = {
     "records": Row(lambda f, n: stored(f.http, f"{TENANT}/kv/r{n}", LARGE), "quota", buckets=64, quota=300 * MIB),
     "keyspaces": Row(keyspace, "keyspaces|buckets", None),
-    "users": Row(lambda f, n: stored(f.root, f"/v1/access/users/u{n}", {}), "^4.*users", None, callers=1),
-    "tokens": Row(token, "20000 credentials", None, callers=1, prepare=token_holders),
-    "roles": Row(role, "^4.*roles", None, callers=1),
+    "users": Row(lambda f, n: stored(f.root, f"/v1/access/users/u{n}", {}), "^4.*users", None, callers=1, flags=SHORT_HISTORY),
+    "tokens": Row(token, "20000 credentials", None, callers=1, prepare=token_holders, flags=SHORT_HISTORY),
+    "roles": Row(role, "^4.*roles", None, callers=1, flags=SHORT_HISTORY),
     "sessions": Row(session, "session", buckets=256),
     "idempotency-keys": Row(idempotency_key, "idempotency keys"),
     "locks": Row(lock, "locks", buckets=64),

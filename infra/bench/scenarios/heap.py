@@ -141,7 +141,7 @@ def main() -> None:
             flags += ["--http-certificate", "tls/http.pem", "--http-key", "tls/http.key"]
             callers.trust = ssl.create_default_context(cafile="tls/ca.pem")
         for name in args.rows or ROWS:
-            store = Store(name, programs / "silo/OrleansStore.Silo", args.first_port, flags, datacenters=1, embedded=args.embedded,
+            store = Store(name, programs / "silo/OrleansStore.Silo", args.first_port, [*flags, *ROWS[name].flags], datacenters=1, embedded=args.embedded,
                           scheme="https" if args.tls else "http", environment={"DOTNET_GCHeapHardLimit": f"{HEAP_BYTES:x}"})
             with contextlib.closing(store):
                 store.wait_until_ready(callers.trust)
