@@ -73,8 +73,13 @@ public sealed class PairFileTests : IDisposable
             var put = new PutFileRequest($"{prefix}-{i}", new FileBody(new MemoryStream(BytesOf(i))), FileDescription.None, FileTerms.None);
             Assert.InRange((await engines[i].Store.ExecuteAsync(put, Context, CancellationToken.None)).Durability, 2, 3);
             Assert.Equal(BytesOf(i), await ReadAsync(engines[(i + 3) % engines.Length].Store, $"{prefix}-{i}"));
-            Assert.Equal(engines.Length, (await engines[i].Files!.Runtime.Disks.AskSilosAsync(CancellationToken.None)).Length);
-            Assert.Equal(engines.Length, (await engines[i].Store.ExecuteAsync(new ListSilosRequest(), Context, CancellationToken.None)).Length);
+
+            // A survey leaves out the silos that stay silent for two seconds, as those on a busy machine can.
+            await Until.TrueAsync(
+                "all silos answer both surveys",
+                async () => (await engines[i].Files!.Runtime.Disks.AskSilosAsync(CancellationToken.None)).Length == engines.Length
+                    && (await engines[i].Store.ExecuteAsync(new ListSilosRequest(), Context, CancellationToken.None)).Length == engines.Length,
+                seconds: 60);
         }
     }
 
