@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Buckets.Indexes;
@@ -42,14 +41,4 @@ internal sealed class IndexEntry(ReadOnlyMemory<byte> collection, StoreKey key)
 
     /// <summary>Returns the entry that another document would have for the same values.</summary>
     public IndexEntry For(ReadOnlySpan<byte> id) => Of(CollectionName.DocumentOf(collection.Span, id), Build, Values.Span);
-
-    /// <summary>Returns the key of a task that has the keeper of a bucket check this entry against its claim.</summary>
-    public StoreKey TaskKey(WallTime time, StoreKey beside)
-    {
-        byte[] bytes = [(byte)IndexRecord.ClaimTask, .. new byte[sizeof(long)], .. SHA256.HashData(key.Bytes.Span).AsSpan(0, 16), 0, 0];
-        BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(1), time.UnixMilliseconds);
-        return IndexKeys.Place(bytes, beside);
-    }
-
-    public static WallTime TimeOfTask(StoreKey task) => new(BinaryPrimitives.ReadInt64BigEndian(task.Bytes.Span[1..]));
 }

@@ -12,6 +12,7 @@ internal enum IndexRecord : byte
     Fence = (byte)'f',
     State = (byte)'h',
     Copy = (byte)'k',
+    TaskCount = (byte)'n',
     Progress = (byte)'p',
     Step = (byte)'s',
     ClaimTask = (byte)'t',
@@ -25,7 +26,8 @@ internal enum IndexRecord : byte
 /// state, copy, progress, collection task   kind 1 | name | 0 | hash of the schema's key
 /// entry, fence                             kind 1 | build 16 | values | id | 0 | length of the id - 1, 1 | hash of the document's key
 /// claim                                    kind 1 | build 16 | digest 16 | hash of its lock key
-/// claim task                               kind 1 | time 8 | digest of the entry's key 16 | hash of the document's key or the lock key
+/// claim task                               kind 1 | time 8 | number 8 | hash of the document's key or the lock key
+/// task count                               kind 1 | 0, 2
 /// </code>
 /// </remarks>
 internal static class IndexKeys
@@ -35,6 +37,9 @@ internal static class IndexKeys
     /// <summary>The length of the kind and the build.</summary>
     public const int BuildPrefixBytes = 17;
 
+    /// <summary>The key of the number of a bucket's latest claim task.</summary>
+    public static StoreKey TaskCount { get; } = Of([(byte)IndexRecord.TaskCount, 0, 0]);
+
     public static StoreKey Of(byte[] bytes) => new(NamespaceId.Indexes, bytes);
 
     /// <summary>Returns the key of a record that a bucket has once for a collection.</summary>
@@ -42,6 +47,17 @@ internal static class IndexKeys
 
     /// <summary>Returns the name in such a key.</summary>
     public static ReadOnlyMemory<byte> NameOf(ReadOnlyMemory<byte> key) => key[1..^(1 + HashBytes)];
+
+    /// <summary>Returns the key of a task that has the keeper of a bucket check an entry against its claim.</summary>
+    public static StoreKey OfTask(WallTime time, ulong number, StoreKey beside)
+    {
+        byte[] bytes = [(byte)IndexRecord.ClaimTask, .. new byte[sizeof(long) + sizeof(ulong) + HashBytes]];
+        BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(1), time.UnixMilliseconds);
+        BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(1 + sizeof(long)), number);
+        return Place(bytes, beside);
+    }
+
+    public static WallTime TimeOfTask(StoreKey task) => new(BinaryPrimitives.ReadInt64BigEndian(task.Bytes.Span[1..]));
 
     public static KeyRange AllOf(IndexRecord kind) => KeyRange.Of(NamespaceId.Indexes, new[] { (byte)kind });
 
@@ -61,6 +77,9 @@ internal static class IndexKeys
     }
 
     /// <summary>Whether every bucket has its own record with this key, so that both halves of a split keep it.</summary>
-    public static bool IsInEveryBucket(NamespaceId space, ReadOnlyMemory<byte> key) => space == NamespaceId.Indexes
-        && (IndexRecord)key.Span[0] is IndexRecord.Copy or IndexRecord.Progress && !KeyHash.IsFixedBy(NamespaceId.Default, NameOf(key).Span);
+    public static bool IsInEveryBucket(NamespaceId space, ReadOnlyMemory<byte> key) => space == NamespaceId.Indexes && (IndexRecord)key.Span[0] switch
+    {
+        IndexRecord.Copy or IndexRecord.Progress => !KeyHash.IsFixedBy(NamespaceId.Default, NameOf(key).Span),
+        var kind => kind == IndexRecord.TaskCount,
+    };
 }

@@ -64,6 +64,29 @@ public sealed class TicketTests
         Assert.Equal(Standing.Holds, Revoke(at: 1000));
     }
 
+    [Fact]
+    public void Task_OutlivesTheDeletionOfAnEarlierOne_WhileTheTimeStandsStill()
+    {
+        AddAndDelete();
+        var finish = new IndexStep.Finish([Assert.Single(Tasks())]).ToTransaction();
+        _state.Write(1, finish);
+        Assert.Empty(Tasks());
+        Reload();
+
+        AddAndDelete();
+        _state.Write(1, finish);
+
+        Assert.Single(Tasks());
+
+        void AddAndDelete()
+        {
+            Assert.Equal(WriteStatus.Applied, _state.Write(1, With(TicketKind.Granted)).Status);
+            Assert.Equal(WriteStatus.Applied, _state.Write(1, Transaction.Of(Operation.Delete(_need.Entry.Document))).Status);
+        }
+    }
+
+    private List<StoreKey> Tasks() => [.. _state.Records.Range(IndexKeys.AllOf(IndexRecord.ClaimTask)).Select(static task => task.DetachedKey)];
+
     private Transaction With(TicketKind kind, WallTime? stamp = null) => Put.WithTickets(ClaimTicket.Encode(
         [new ClaimTicket(kind, Succeeded: true, _need.Entry.Claim.Digest, _need.Entry.Id, stamp ?? _need.Stamp, Make.Value("bob"))]));
 

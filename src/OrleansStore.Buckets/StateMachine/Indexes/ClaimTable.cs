@@ -126,8 +126,14 @@ internal sealed class ClaimTable(IndexTable table)
         }
     }
 
-    private void AddTask(IndexEntry entry, StoreKey beside, WallTime now) =>
-        table.AddTask(entry.TaskKey(now, beside), Claimant.Encode([new Claimant(entry, now)]), now, isUrgent: false);
+    // A keeper deletes the tasks that it read some time ago, so no later task may have the key of one. The time cannot ensure that: it stands still while
+    // the bucket is ahead of the clocks.
+    private void AddTask(IndexEntry entry, StoreKey beside, WallTime now)
+    {
+        var number = 1 + (table.Find(IndexKeys.TaskCount) is { } latest ? new FieldReader(latest).Number() : 0);
+        table.Put(IndexKeys.TaskCount, new FieldWriter().Number(number).ToArray());
+        table.AddTask(IndexKeys.OfTask(now, number, beside), Claimant.Encode([new Claimant(entry, now)]), now, isUrgent: false);
+    }
 
     private void Put(IndexEntry entry, ImmutableArray<Claimant> claimants)
     {

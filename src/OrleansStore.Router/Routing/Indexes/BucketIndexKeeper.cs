@@ -87,7 +87,7 @@ internal sealed class BucketIndexKeeper(KeyspaceIndexes indexes, BucketId bucket
     }
 
     // A task from the future of this clock would otherwise wait for as long as the clocks differ.
-    private bool IsOlder(StoreRecord task, TimeSpan age) => (indexes.Environment.Wall - IndexEntry.TimeOfTask(task.Key)).Duration() >= age;
+    private bool IsOlder(StoreRecord task, TimeSpan age) => (indexes.Environment.Wall - IndexKeys.TimeOfTask(task.Key)).Duration() >= age;
 
     private async Task<ScanPage> ReadAsync(IndexRecord kind, ReadOnlyMemory<byte> start, int limit, CancellationToken cancellationToken)
     {
