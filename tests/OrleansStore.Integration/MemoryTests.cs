@@ -24,7 +24,7 @@ public sealed class MemoryTests : IDisposable
             using var client = new StoreClient((await first.ReadyAsync(Cluster.Size))[0]);
             for (var i = 0; i < Count; i++)
             {
-                Assert.Equal(HttpStatusCode.Created, (await PutAsync(client, $"/v1/kv/{i}", value, "throttled", "memory-full")).Status);
+                Assert.Equal(HttpStatusCode.Created, (await WriteAsync(client, "PUT", $"/v1/kv/{i}", value)).Status);
             }
 
             Assert.Equal(0, await first.TerminateAsync());
@@ -49,7 +49,7 @@ public sealed class MemoryTests : IDisposable
             var value = new string((char)('a' + writer), Megabyte);
             for (var i = 0; i < 60; i++)
             {
-                var answer = await PutAsync(client, $"/v1/kv/{(i + writer) % 10}", value, "throttled");
+                var answer = await client.SendAsync("PUT", $"/v1/kv/{(i + writer) % 10}", value);
                 Assert.True(answer.Status is HttpStatusCode.Created or HttpStatusCode.OK, $"{answer}");
             }
         }));
@@ -57,12 +57,13 @@ public sealed class MemoryTests : IDisposable
         Assert.Equal(0, await run.TerminateAsync());
     }
 
-    /// <summary>Repeats a put while it is refused with one of some codes, because it must wait for a flush or a garbage collection.</summary>
-    private static async Task<Answer> PutAsync(StoreClient client, string path, string value, params string[] codes)
+    /// <summary>Repeats a write while it must wait for a flush or a garbage collection.</summary>
+    private static async Task<Answer> WriteAsync(StoreClient client, string method, string path, string? value = null)
     {
         Answer answer = null!;
         await Until.TrueAsync("the write is not throttled", async () =>
-            (answer = await client.SendAsync("PUT", path, value)).Status != HttpStatusCode.ServiceUnavailable || !codes.Contains(answer["code"]));
+            (answer = await client.SendAsync(method, path, value)).Status != HttpStatusCode.ServiceUnavailable
+            || answer["code"] is not ("throttled" or "memory-full"));
         return answer;
     }
 
