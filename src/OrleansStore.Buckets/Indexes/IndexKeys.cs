@@ -27,7 +27,7 @@ internal enum IndexRecord : byte
 /// entry, fence                             kind 1 | build 16 | values | id | 0 | length of the id - 1, 1 | hash of the document's key
 /// claim                                    kind 1 | build 16 | digest 16 | hash of its lock key
 /// claim task                               kind 1 | time 8 | number 8 | hash of the document's key or the lock key
-/// task count                               kind 1 | 0, 2
+/// task count                               kind 1 | two zero bytes instead of a hash
 /// </code>
 /// </remarks>
 internal static class IndexKeys
@@ -37,7 +37,7 @@ internal static class IndexKeys
     /// <summary>The length of the kind and the build.</summary>
     public const int BuildPrefixBytes = 17;
 
-    /// <summary>The key of the number of a bucket's latest claim task.</summary>
+    /// <summary>The key of the counter that gives a bucket's claim tasks their sequence numbers.</summary>
     public static StoreKey TaskCount { get; } = Of([(byte)IndexRecord.TaskCount, 0, 0]);
 
     public static StoreKey Of(byte[] bytes) => new(NamespaceId.Indexes, bytes);
@@ -48,7 +48,7 @@ internal static class IndexKeys
     /// <summary>Returns the name in such a key.</summary>
     public static ReadOnlyMemory<byte> NameOf(ReadOnlyMemory<byte> key) => key[1..^(1 + HashBytes)];
 
-    /// <summary>Returns the key of a task that has the keeper of a bucket check an entry against its claim.</summary>
+    /// <summary>Returns the key of a claim task, which is stored in the same bucket as another key.</summary>
     public static StoreKey OfTask(WallTime time, ulong number, StoreKey beside)
     {
         byte[] bytes = [(byte)IndexRecord.ClaimTask, .. new byte[sizeof(long) + sizeof(ulong) + HashBytes]];

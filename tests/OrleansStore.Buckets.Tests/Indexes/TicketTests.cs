@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Indexes;
+using OrleansStore.Buckets.Splits;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Indexes;
 using OrleansStore.Placement.Hashing;
@@ -77,12 +78,22 @@ public sealed class TicketTests
         _state.Write(1, finish);
 
         Assert.Single(Tasks());
+    }
 
-        void AddAndDelete()
-        {
-            Assert.Equal(WriteStatus.Applied, _state.Write(1, With(TicketKind.Granted)).Status);
-            Assert.Equal(WriteStatus.Applied, _state.Write(1, Transaction.Of(Operation.Delete(_need.Entry.Document))).Status);
-        }
+    [Fact]
+    public void TaskCount_IsCopiedToBothHalvesOfASplit()
+    {
+        AddAndDelete();
+
+        var (parent, child) = new StateSplit(_state, default).Run(default, kept: null, moved: null);
+
+        Assert.All([parent, child], static half => Assert.True(half.Records.TryGet(IndexKeys.TaskCount, out _)));
+    }
+
+    private void AddAndDelete()
+    {
+        Assert.Equal(WriteStatus.Applied, _state.Write(1, With(TicketKind.Granted)).Status);
+        Assert.Equal(WriteStatus.Applied, _state.Write(1, Transaction.Of(Operation.Delete(_need.Entry.Document))).Status);
     }
 
     private List<StoreKey> Tasks() => [.. _state.Records.Range(IndexKeys.AllOf(IndexRecord.ClaimTask)).Select(static task => task.DetachedKey)];

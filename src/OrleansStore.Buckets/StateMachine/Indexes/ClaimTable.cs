@@ -126,8 +126,8 @@ internal sealed class ClaimTable(IndexTable table)
         }
     }
 
-    // A keeper deletes the tasks that it read some time ago, so no later task may have the key of one. The time cannot ensure that: it stands still while
-    // the bucket is ahead of the clocks.
+    // The background worker reads tasks and later deletes them by key, so a key must never be reused. A timestamp is not unique enough, because the bucket's
+    // time stops advancing while it is ahead of the system clocks. Each key therefore includes a sequence number.
     private void AddTask(IndexEntry entry, StoreKey beside, WallTime now)
     {
         var number = 1 + (table.Find(IndexKeys.TaskCount) is { } latest ? new FieldReader(latest).Number() : 0);
