@@ -37,7 +37,10 @@ public sealed record RouterOptions
     /// <summary>The longest pause, apart from one that a replica asks for. Default 250 ms.</summary>
     public TimeSpan MaxRetryDelay { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How often a throttled request is retried before it fails. The limit does not apply if an attempt may be in flight. Default 8.</summary>
+    /// <summary>
+    /// How often a throttled request is retried before it fails. Default 8. The limit does not apply if an attempt may be in flight, or to a write to one
+    /// bucket that has more than a quarter of its time left.
+    /// </summary>
     public int MaxThrottledRetries { get; init; } = 8;
 
     /// <summary>How often a write whose session turns out to have ended is tried in a new one. Default 3.</summary>

@@ -200,16 +200,38 @@ public sealed class FateTests
     }
 
     [Fact]
-    public void ThrottledWrite_EndsAfterSomeTries_UnlessACopyMayBeUnderWay()
+    public void ThrottledWrite_EndsAfterThreeQuartersOfItsTime_UnlessACopyMayBeUnderWay()
+    {
+        using var fixture = new RouterFixture();
+        var start = fixture.Time.Now;
+        Script(fixture, "Throttled");
+        Assert.Equal(WriteStatus.Throttled, fixture.Write(fixture.KeyWith(1), seconds: 20).Result.Status);
+        Assert.InRange((fixture.Time.Now - start).TotalSeconds, 14.5, 15.5);
+
+        var outlasting = string.Join(' ', Enumerable.Repeat("Throttled", fixture.Copies.Count + 5));
+        fixture.Copies.Clear();
+        Script(fixture, $"Lost {outlasting} Applied");
+        Assert.Equal(WriteStatus.Applied, fixture.Write(fixture.KeyWith(1), seconds: 20).Result.Status);
+    }
+
+    [Fact]
+    public void ThrottledWrite_OutlastsAFlushOfThreeSeconds()
+    {
+        using var fixture = new RouterFixture();
+        var flushed = fixture.Time.Now + TimeSpan.FromSeconds(3);
+        fixture.Client.Script(copy => copy.Answer(fixture.Time.Now < flushed ? "Throttled" : "Applied"));
+
+        Assert.Equal(WriteStatus.Applied, fixture.WriteStatusOf(fixture.KeyWith(1)));
+    }
+
+    [Fact]
+    public void ThrottledRead_EndsAfterSomeTries()
     {
         using var fixture = new RouterFixture();
         Script(fixture, "Throttled");
-        fixture.Write(fixture.KeyWith(1));
-        Assert.Equal(fixture.Options.MaxThrottledRetries + 1, fixture.Copies.Count);
 
-        fixture.Copies.Clear();
-        Script(fixture, "Lost Throttled Throttled Throttled Throttled Throttled Throttled Throttled Throttled Throttled Throttled Throttled Applied");
-        Assert.Equal(WriteStatus.Applied, fixture.WriteStatusOf(fixture.KeyWith(1)));
+        Assert.Equal(ReadStatus.Throttled, fixture.Read(fixture.KeyWith(1), seconds: 20).Status);
+        Assert.Equal(fixture.Options.MaxThrottledRetries + 1, fixture.Copies.Count);
     }
 
     // (1) A copy is lost on its way; (2) the leader rejects the next one without the log, so that nobody remembers; (3) the lost one arrives.

@@ -199,7 +199,9 @@ internal sealed class BucketCaller(
         if (verdict == AttemptVerdict.Throttled)
         {
             // If an earlier attempt may be in flight, keep retrying until the deadline. Giving up would leave the outcome unknown.
-            if (tracker.ThrottledCount > options.MaxThrottledRetries && !tracker.MayBeInFlight)
+            // A write that waits for capacity keeps a quarter of its time for the commit, because it could otherwise end with an unknown outcome.
+            if (tracker.ThrottledCount > options.MaxThrottledRetries && !tracker.MayBeInFlight
+                && (!tracker.WaitsForCapacity || clock.LastAttempt - client.Now <= (clock.LastAttempt - clock.Started) / 4))
             {
                 return false;
             }

@@ -27,6 +27,9 @@ internal abstract class RequestTracker<TResult>(RouterOptions options)
     /// <summary>Whether the request is a linearizable read of the state alone. Only a leader knows the deadlines of locks and leases.</summary>
     public virtual bool SuitsFollower => false;
 
+    /// <summary>Whether a throttled request is retried for most of its time, however many attempts that takes.</summary>
+    public virtual bool WaitsForCapacity => false;
+
     protected RouterOptions Options { get; } = options;
 
     /// <summary>Creates the next attempt.</summary>

@@ -45,6 +45,9 @@ internal sealed class WriteTracker : RequestTracker<WriteResult>
         // so JudgeReply does not return that status if one may be in flight.
         _ticket is not null && Answer is { Status: WriteStatus.NeverApplied or WriteStatus.RequestExpired };
 
+    // A silo throttles writes until a flush has ended, which can take seconds. A vote does not wait, because its transaction holds locks in other buckets.
+    public override bool WaitsForCapacity => true;
+
     /// <summary>Gives the later attempts tickets for unique values. The id and the fingerprint stay the same.</summary>
     public void UseTickets(byte[]? tickets) => _transaction = _transaction.WithTickets(tickets);
 
