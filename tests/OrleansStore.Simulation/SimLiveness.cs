@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Records;
 using OrleansStore.Consensus;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Placement;
+using OrleansStore.Service.Engine;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
@@ -162,19 +163,23 @@ internal sealed class SimLiveness(SimCluster cluster, IReadOnlyList<SimUser> use
     private void RunUntilBalancedAndQuiet()
     {
         var end = cluster.World.Time + (3 * (Patience + MaxParking));
-        var (epoch, preferred, targetChecks) = (Epoch.None, 0, ListTargetChecks());
-        while (epoch != cluster.Placement.Topology.Epoch || CountPreferredLeaders() > preferred || !ListTargetChecks().SequenceEqual(targetChecks))
+        var (epoch, preferred, targetChecks, distant) = (Epoch.None, 0, ListTargetChecks(), 0);
+        while (epoch != cluster.Placement.Topology.Epoch || CountPreferredLeaders() > preferred || !ListTargetChecks().SequenceEqual(targetChecks)
+            || CountDistantSilos() > distant)
         {
             AwaitSettled();
             epoch = cluster.World.Time < end ? cluster.Placement.Topology.Epoch : throw NotAlive("the topology or the leaders keep changing");
             RunUntilQuiet();
-            (preferred, targetChecks) = (CountPreferredLeaders(), ListTargetChecks());
+            (preferred, targetChecks, distant) = (CountPreferredLeaders(), ListTargetChecks(), CountDistantSilos());
             cluster.World.RunFor(Quiet);
         }
 
         // Each silo reads a record once a minute to check its backup target. A period with that request is not one without requests.
         List<WorkerStatus> ListTargetChecks() => [.. cluster.Datacenters.SelectMany(static each => each.Silo?.Supervisor.List() ?? [])
             .Where(static worker => worker.Name.StartsWith("backup-schedule/", StringComparison.Ordinal))];
+
+        // A silo wakes its buckets once when it finds that a peer is distant. If round trips scatter, that can take until now.
+        int CountDistantSilos() => cluster.Datacenters.Count(each => each.Silo is IBucketClient silo && silo.Distance > TimeSpan.Zero);
 
         // A repaired replica gets its leadership back only some seconds later.
         int CountPreferredLeaders() => cluster.Buckets.Count(
