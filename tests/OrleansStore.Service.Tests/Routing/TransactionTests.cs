@@ -55,6 +55,29 @@ public sealed class TransactionTests : IDisposable
         Assert.All(_buckets.Values, bucket => Assert.Equal(0, bucket.PreparedCount));
     }
 
+    // A write to one bucket waits for most of its timeout. A transaction would keep its keys in the other buckets locked for that long.
+    [Fact]
+    public void ThrottledVote_EndsAfterSomeTries_AndReleasesTheOtherBuckets()
+    {
+        var attempts = 0;
+        _intercept = (copy, command) =>
+        {
+            if (command is not PrepareCommand || copy.Bucket != BucketOf(_keys[1]))
+            {
+                return null;
+            }
+
+            attempts++;
+            return Answer(new Vote(VoteStatus.None, new WriteResult(WriteStatus.Throttled, Revision.None)));
+        };
+
+        Assert.Equal(WriteStatus.Throttled, Write(new Transaction([], [Put(0, "a"), Put(1, "b")])).Result.Status);
+        Assert.Equal(_fixture.Options.MaxThrottledRetries + 1, attempts);
+        Settle();
+        Assert.Null(ValueOf(0));
+        Assert.All(_buckets.Values, bucket => Assert.Equal(0, bucket.PreparedCount));
+    }
+
     // Told "failed" because there was no answer, while all had voted yes: the others would have committed it.
     [Fact]
     public void LostVote_IsAskedFor_AndNeverTakenForANo()
