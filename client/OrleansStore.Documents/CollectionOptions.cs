@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace OrleansStore.Documents;
 
 /// <summary>Options for opening a collection. Immutable.</summary>
@@ -7,10 +5,6 @@ public sealed record CollectionOptions
 {
     /// <summary>Receives each document that does not fit the type, which pages, scans and queries then omit. If it is null, they throw.</summary>
     public Action<UnreadableDocumentException>? OnUnreadable { get; init; }
-
-    /// <summary>It has no effect, because the store builds the indexes.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool BuildsInBackground { get; init; } = true;
 
     /// <summary>The clock for the waits for the store's work on indexes.</summary>
     public TimeProvider Clock { get; init => field = value ?? throw new ArgumentNullException(nameof(Clock)); } = TimeProvider.System;

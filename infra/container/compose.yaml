@@ -3,7 +3,7 @@
 name: orleansstore
 
 x-datacenter: &datacenter
-  image: orleansstore:0.9.0
+  image: orleansstore:0.10.0
   pull_policy: never
   restart: unless-stopped
   stop_grace_period: 30s

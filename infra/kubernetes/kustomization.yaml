@@ -8,4 +8,4 @@ resources: [services.yaml, disruption-budget.yaml, guard.yaml, dc1, dc2, dc3]
 images:
   # Add newName with the place to which you pushed the image.
   - name: orleansstore
-    newTag: 0.9.0
+    newTag: 0.10.0

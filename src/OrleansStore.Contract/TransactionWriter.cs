@@ -22,12 +22,9 @@ internal static class TransactionWriter
             + transaction.AllOperations.Sum(static step => BytesPerElement + step.Key.Bytes.Length + step.ContentType.Length + (step.Value.Length * 4 / 3)));
         using var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { SkipValidation = true });
         json.WriteStartObject();
-
-        // Use the older format if it is sufficient, because every release of the store accepts it.
-        var isExtended = transaction.IsExtended || transaction.UsesFiles;
         var locks = guards.RemoveAll(static guard => guard.Kind != GuardKind.HoldsLock);
         var conditions = guards.RemoveAll(static guard => guard.Kind == GuardKind.HoldsLock);
-        WriteArray(json, isExtended ? "if"u8 : "guards"u8, conditions, (json, guard) => WriteGuard(json, guard, isExtended));
+        WriteArray(json, "if"u8, conditions, WriteGuard);
         if (!locks.IsEmpty)
         {
             WriteArray(json, "lock"u8, locks, WriteLock);
@@ -67,8 +64,8 @@ internal static class TransactionWriter
         ? LockToken.OfKey(guard.Key).ToString()
         : throw new ArgumentException("Over HTTP, a lock must be in the keyspace of the store that runs the transaction.", nameof(guard)));
 
-    /// <summary>Writes a <see cref="CompareBody"/> if <paramref name="isExtended"/> is true, and otherwise a <see cref="GuardBody"/>.</summary>
-    public static void WriteGuard(Utf8JsonWriter json, Guard guard, bool isExtended)
+    /// <summary>Writes a <see cref="CompareBody"/>.</summary>
+    public static void WriteGuard(Utf8JsonWriter json, Guard guard)
     {
         json.WriteStartObject();
         WriteKey(json, guard.Key, guard.Kind == GuardKind.CompareRange, guard.Range, guard.Keyspace);
@@ -79,7 +76,7 @@ internal static class TransactionWriter
                 json.WriteBoolean("exists"u8, guard.Kind == GuardKind.Exists);
                 break;
             case GuardKind.RevisionIn or GuardKind.RevisionNotIn:
-                json.WriteNumber("revision"u8, guard.Revisions is [var only] && (isExtended || guard.Kind == GuardKind.RevisionIn)
+                json.WriteNumber("revision"u8, guard.Revisions is [var only]
                     ? only.Value
                     : throw new ArgumentException(
                         "Over HTTP, a guard must require exactly one revision, unless the transaction is one put that is guarded by its own key.",

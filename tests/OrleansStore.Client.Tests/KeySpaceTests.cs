@@ -74,7 +74,7 @@ public sealed class KeySpaceTests
             Transaction.Of(Operation.Delete(key), Guard.Exists(system)),
             Transaction.Of(Operation.Put(key, default, owner: new RecordOwner(RecordOwnerKind.Intent, 1))),
             Transaction.Of(Operation.Delete(key), Guard.RevisionIn(key, new Revision(1), new Revision(2))),
-            Transaction.Of(Operation.Put(key, default), Guard.RevisionNotIn(other, new Revision(1))),
+            Transaction.Of(Operation.Put(key, default), Guard.RevisionNotIn(other, new Revision(1), new Revision(2))),
         ];
 
         foreach (var transaction in refused)

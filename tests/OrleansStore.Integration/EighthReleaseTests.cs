@@ -1,6 +1,5 @@
 using System.Text.Json;
 using OrleansStore.Client;
-using OrleansStore.Documents;
 using OrleansStore.Integration.EighthRelease;
 
 namespace OrleansStore.Integration;
@@ -40,10 +39,8 @@ public sealed class EighthReleaseTests : IDisposable
         await _store.UnpackSparseDataAsync("three");
         await _store.ServeAsync(engine, async client =>
         {
-            Assert.Equal("8", (await client.SendAsync("GET", "/v1/version"))["formatLevel"]);
+            Assert.Equal("9", (await client.SendAsync("GET", "/v1/version"))["formatLevel"]);
             using var store = new HttpStore(new StoreClientOptions { Endpoints = [_store.Endpoint], Timeout = TimeSpan.FromSeconds(60) });
-            var early = await Assert.ThrowsAsync<StoreException>(() => store.InKeyspace("shop").OpenCollectionAsync<object>("users"));
-            Assert.Equal(ErrorCode.NotUpgraded, early.Code);
             await AssertRecordsAsync(client);
             await store.FinalizeUpgradeAsync();
             await AssertLayersAsync();

@@ -18,7 +18,7 @@ public sealed class FifthReleaseTests : IDisposable
         {
             await AssertWholeAsync(client);
             var version = await client.SendAsync("GET", "/v1/version");
-            Assert.Equal("8", version["formatLevel"]);
+            Assert.Equal("9", version["formatLevel"]);
             var finalized = await client.SendAsync("POST", "/v1/version/finalize");
             Assert.Equal((HttpStatusCode.OK, version["newestLevel"]), (finalized.Status, finalized["formatLevel"]));
         });

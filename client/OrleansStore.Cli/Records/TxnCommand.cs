@@ -21,9 +21,9 @@ internal sealed class TxnCommand : CliCommand
         Give the transaction as options or as a JSON file. Exits with 4 if a condition does not hold; then nothing changes.
         It may use any keys. It is faster if they contain the same {partition key}, because they then share a bucket.
         The file has this form, with percent-encoded keys and base64 values:
-          {"guards": [{"key": "a", "revision": 4}], "then": [{"put": {"key": "a", "text": "new"}}, {"delete": {"key": "b"}}]}
-        A guard tests "revision", "exists" or "value". A put has "value" or "text", and optionally "contentType" and either "ttl" or "expires".
-        The file can also use "if", "else", gets, increments and ranges with "start" and "end", as in the HTTP API.
+          {"if": [{"key": "a", "revision": 4}], "then": [{"put": {"key": "a", "text": "new"}}, {"delete": {"key": "b"}}]}
+        A condition tests "revision", "exists" or "value". A put has "value" or "text", and optionally "contentType" and either "ttl" or "expires".
+        The file can also use "else", gets, increments and ranges with "start" and "end", as in the HTTP API.
         """;
 
     private readonly Argument<string?> _file = new("file")

@@ -40,7 +40,7 @@ internal sealed class GrainBatches(RouterClient client)
     {
         var (results, options) = (new BatchedRead[batch.Keys.Length], batch.Options ?? ReadOptions.Default);
         if (results.Length <= MaxSingleGets || options is not { Consistency: ReadConsistency.Linearizable, PrefersNearby: false }
-            || !batch.Keys.All(IsOrdinary) || !await client.Probe.IsUpgradedAsync(options.Timeout, cancellationToken))
+            || !batch.Keys.All(IsOrdinary))
         {
             return results;
         }

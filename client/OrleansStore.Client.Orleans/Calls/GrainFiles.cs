@@ -57,13 +57,13 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
 
     public async ValueTask<FileWriteResult> PutAsync(string path, FileBytes bytes, FileWriteOptions options, CancellationToken cancellationToken)
     {
-        var body = await BodyOfAsync(bytes, options.Timeout, cancellationToken);
+        var body = BodyOf(bytes);
         return await ChangeAsync(_transfers, new PutFile(path, body, DescriptionOf(options), TermsOf(options)), options, cancellationToken);
     }
 
     public async ValueTask<FileWriteResult> AppendAsync(string path, FileBytes bytes, FileAppendOptions options, CancellationToken cancellationToken)
     {
-        var body = await BodyOfAsync(bytes, options.Timeout, cancellationToken);
+        var body = BodyOf(bytes);
         return await ChangeAsync(_transfers, new AppendFile(path, body, options.Offset, DescriptionOf(options), TermsOf(options)), options, cancellationToken);
     }
 
@@ -124,7 +124,7 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
 
     public async ValueTask<FilePartInfo> PutPartAsync(string id, int number, FileBytes bytes, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var body = await BodyOfAsync(bytes, timeout, cancellationToken);
+        var body = BodyOf(bytes);
         return (await RunAsync(_transfers, new PutPart(id, number, body), timeout, cancellationToken)).Part!.ToInfo();
     }
 
@@ -149,12 +149,8 @@ internal sealed class GrainFiles(RouterClient client) : IFileTransport
     };
 
     // Only a client with a window sends messages, and a short body is not worth a probe.
-    private async ValueTask<BodyMessage> BodyOfAsync(FileBytes bytes, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        new(bytes.Memory.Length, bytes.Crc32C, [bytes.Memory])
-        {
-            MayPack = client.Window is not null && bytes.Memory.Length >= WriteWindow.MinCountedBytes
-                && await client.Probe.IsUpgradedAsync(timeout, cancellationToken),
-        };
+    private BodyMessage BodyOf(FileBytes bytes) =>
+        new(bytes.Memory.Length, bytes.Crc32C, [bytes.Memory]) { MayPack = client.Window is not null && bytes.Memory.Length >= WriteWindow.MinCountedBytes };
 
     private static DescriptionMessage DescriptionOf(FileWriteOptions options) => DescriptionMessage.Of(options.ContentType, options.Metadata);
 

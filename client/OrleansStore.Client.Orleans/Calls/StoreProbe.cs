@@ -3,18 +3,14 @@ using OrleansStore.Grains.Abstractions.Requests;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>Finds out whether all silos know the messages of release 0.9, and how a keyspace groups puts. Safe for concurrent use.</summary>
+/// <summary>Finds out how a keyspace groups puts. Safe for concurrent use.</summary>
 internal sealed class StoreProbe(RouterSource routers, RetryLoop retries)
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
     private volatile Answer? _last;
 
-    /// <summary>Returns false also if the store does not answer. The older messages always work.</summary>
-    public async ValueTask<bool> IsUpgradedAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
-        await FindGroupCountAsync(timeout, cancellationToken) > 0;
-
-    /// <summary>Returns the number of groups of the keyspace, or 0 unless the store is known to be upgraded.</summary>
+    /// <summary>Returns the number of groups of the keyspace, or 0 if the store does not answer.</summary>
     public async ValueTask<int> FindGroupCountAsync(TimeSpan? timeout, CancellationToken cancellationToken)
     {
         if (_last is { } last && retries.Time.GetElapsedTime(last.Time) < Lifetime)
@@ -22,7 +18,7 @@ internal sealed class StoreProbe(RouterSource routers, RetryLoop retries)
             return last.GroupCount;
         }
 
-        // A silo of release 0.8 fails on this message, so there is only one attempt. The requests that follow report any other cause of a failure.
+        // One attempt is enough, because the single puts that follow a failure are retried and report its cause.
         var limit = TimeSpan.FromTicks(Math.Min(retries.Options.AttemptTimeout.Ticks, (timeout ?? retries.Options.Timeout).Ticks));
         var attempt = await new GrainAttempts<GetGrouping, Grouping, int>(
             routers, new(), static (router, request, time) => router.ExecuteAsync(request, time),

@@ -6,7 +6,7 @@ namespace OrleansStore.Backup.Hosting;
 /// <summary>Lets one process at a time write or delete the backups of a target. Other targets do not wait for it.</summary>
 /// <remarks>
 /// Two servers may know one place under different names, or mount it at different paths. So a runner locks both the name and the location. All these locks
-/// are in one bucket with the lock that the targets share below feature level 8, so their fencing tokens order the backups of a target.
+/// are in one bucket, so their fencing tokens order the backups of a target.
 /// </remarks>
 /// <param name="environment">The dependencies of the backups.</param>
 /// <param name="name">The name of the target.</param>
@@ -35,13 +35,6 @@ internal sealed class TargetLock(BackupEnvironment environment, string name, str
     /// <summary>Runs work under the lock, as <see cref="RunnerLock.TryRunAsync"/> does.</summary>
     public async Task<bool> TryRunAsync(TimeSpan wait, Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
-        // A server of release 0.8 may still run an operation that began before that upgrade was finalized.
-        if (await RunnerLock.MayBeHeldAsync(environment.Store, RunnerLock.Name, cancellationToken)
-            && !await TryAsync(RunnerLock.Name, DoNothingAsync, cancellationToken))
-        {
-            return false;
-        }
-
         var hasRun = false;
         await TryAsync(
             _nameLock,

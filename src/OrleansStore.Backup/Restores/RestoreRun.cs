@@ -31,7 +31,7 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     {
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         var plans = RestorePlan.Make(spec, SelectVersioning(reader.Manifest), router.Map.Topology, router.Wall);
-        if (spec.Replaces && plans[0].IsDefault && router.Environment.Client.FeatureFloor >= FeatureLevels.Replacement)
+        if (spec.Replaces && plans[0].IsDefault)
         {
             plans[0] = RestorePlan.Clear(plans[0], router.Map.Topology);
         }

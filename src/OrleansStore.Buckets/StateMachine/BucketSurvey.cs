@@ -25,7 +25,7 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
     /// <summary>The sum of the sizes of the files.</summary>
     internal long FileBytes { get; init; }
 
-    /// <summary>The applied time; zero if release 0.2 answered.</summary>
+    /// <summary>The applied time.</summary>
     internal WallTime Time { get; init; }
 
     /// <summary>The epoch of the applied policy; none below feature level 6.</summary>
@@ -40,24 +40,17 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
     /// <summary>
     /// Reads the value: bytes 8 | records 8 | detached 1 | files 8 | file bytes 8 | time 8 | policy 8 | locks 4 | leases 4 | sessions 4, little-endian.
     /// </summary>
-    /// <remarks>Release 0.2 writes and reads only the first three fields, and releases up to 0.5 the first six.</remarks>
-    public static BucketSurvey Read(ReadOnlySpan<byte> value)
-    {
-        var survey = new BucketSurvey(BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[8..]), value[16] != 0);
-        survey = value.Length < PolicyOffset ? survey : survey with
+    public static BucketSurvey Read(ReadOnlySpan<byte> value) =>
+        new(BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[8..]), value[16] != 0)
         {
             Files = BinaryPrimitives.ReadInt64LittleEndian(value[17..]),
             FileBytes = BinaryPrimitives.ReadInt64LittleEndian(value[25..]),
             Time = new WallTime(BinaryPrimitives.ReadInt64LittleEndian(value[33..])),
-        };
-        return value.Length < ValueBytes ? survey : survey with
-        {
             Policy = new(BinaryPrimitives.ReadUInt64LittleEndian(value[PolicyOffset..])),
             Locks = BinaryPrimitives.ReadInt32LittleEndian(value[49..]),
             Leases = BinaryPrimitives.ReadInt32LittleEndian(value[53..]),
             Sessions = BinaryPrimitives.ReadInt32LittleEndian(value[57..]),
         };
-    }
 
     /// <summary>The write after which a bucket votes no on every transaction that has keys of another keyspace.</summary>
     /// <param name="own">The keyspace of the bucket, which its state does not know otherwise.</param>

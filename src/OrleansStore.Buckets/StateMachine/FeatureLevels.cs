@@ -43,12 +43,12 @@ public static class FeatureLevels
     /// <summary>The level from which the entry of a waiter gets the time at which it begins to hold its lock.</summary>
     internal const ushort GrantTimes = RequestSlots;
 
-    /// <summary>The level from which every silo knows the batches and the packed files of Orleans clients.</summary>
-    internal const ushort GrainBatches = RequestSlots;
+    /// <summary>The level of release 0.10. From here on the work of a command is bounded by the index entries that it changes.</summary>
+    internal const ushort BoundedWork = 10;
 
     /// <summary>The lowest level of a running store. A bucket is below it while it replays an old log, and until its leader is next awake.</summary>
-    public const ushort Oldest = GrowingKeyspaces;
+    public const ushort Oldest = RequestSlots;
 
     /// <summary>The highest level that this version knows; what a member announces.</summary>
-    public const ushort Supported = RequestSlots;
+    public const ushort Supported = BoundedWork;
 }

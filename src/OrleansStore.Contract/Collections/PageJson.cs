@@ -49,7 +49,7 @@ internal static class PageJson
         if (page.Guard is { } guard)
         {
             writer.WritePropertyName("guard"u8);
-            TransactionWriter.WriteGuard(writer, guard, isExtended: true);
+            TransactionWriter.WriteGuard(writer, guard);
         }
 
         writer.WriteEndObject();

@@ -11,7 +11,7 @@ public sealed record PeerIdentity
     /// The link level of this release, which is one more than its minor version. The additions of a level are sent only to peers whose hello announces that
     /// level or a later one. Peers below <see cref="ProgramRelease.Oldest"/> are refused.
     /// </summary>
-    public const uint CurrentFeatureLevel = 10;
+    public const uint CurrentFeatureLevel = 11;
 
     /// <summary>The <see cref="BucketCount"/> of a store whose default keyspace grows. It differs from every valid count.</summary>
     internal const int AutomaticBuckets = int.MaxValue;

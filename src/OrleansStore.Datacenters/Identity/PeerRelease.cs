@@ -29,7 +29,6 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
     internal const int MinBytes = 8;
     internal const int MaxBytes = MinBytes + ProgramRelease.MaxNameBytes;
 
-    // Release 0.8 takes it for the build metadata of the version.
     private const string EncryptedSuffix = "+encrypted";
 
     /// <summary>Whether the sender encrypts its data at rest.</summary>

@@ -15,11 +15,11 @@ internal sealed record ProgramRelease(uint LinkLevel, ushort Supported, string N
     public static ProgramRelease Current { get; } = new(PeerIdentity.CurrentFeatureLevel, FeatureLevels.Supported, ReadName());
 
     /// <summary>The oldest release that may run beside this one. Older peers are refused, and older data is raised to its level.</summary>
-    public static ProgramRelease Oldest { get; } = new(LinkLevel: 9, FeatureLevels.Oldest, "0.8.0");
+    public static ProgramRelease Oldest { get; } = new(LinkLevel: 10, FeatureLevels.Oldest, "0.9.0");
 
     /// <summary>The advice to an operator whose store still has a server before <see cref="Oldest"/>.</summary>
     public string UpgradeProcedure =>
-        $"stop all servers of the store, install release {Name} on each, and start them again (see \"Releases before 0.8\" in the manual's page on upgrades)";
+        $"stop all servers of the store, install release {Name} on each, and start them again (see \"Releases before 0.9\" in the manual's page on upgrades)";
 
     private static string ReadName()
     {

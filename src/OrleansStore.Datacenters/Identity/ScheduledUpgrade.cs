@@ -10,9 +10,9 @@ namespace OrleansStore.Datacenters.Identity;
 /// 15 bits of the formation record that the first release neither reads nor keeps:
 /// <code>
 /// bits  0 to 11   since when, in units of ten minutes, modulo 4,096 (four weeks)
-/// bits 12 to 14   the level modulo 9, but 1 for level 8; all 15 bits are 0 if no upgrade is pending
+/// bits 12 to 14   the level modulo 9; all 15 bits are 0 if no upgrade is pending
 /// </code>
-/// No store is ever upgraded to level 0 or 1. A release that reads level 9 or 8 as one of those therefore drops the upgrade, as a rollback must.
+/// Release 0.9 reads level 10 as level 8, which it already has, and so drops the upgrade, as a rollback must. Level 8 is never scheduled.
 /// A store that was stopped for weeks may wait again, but it is never upgraded early.
 /// </remarks>
 /// <param name="Packed">The bits.</param>
@@ -32,7 +32,7 @@ internal readonly record struct ScheduledUpgrade(ushort Packed)
     public ushort Level => (Packed >> TimeBits) switch
     {
         0 when Packed != 0 => FeatureLevels.RequestSlots,
-        1 => FeatureLevels.GrowingKeyspaces,
+        1 => FeatureLevels.BoundedWork,
         var code => (ushort)code,
     };
 
@@ -42,8 +42,9 @@ internal readonly record struct ScheduledUpgrade(ushort Packed)
     /// <summary>Starts the delay for a level.</summary>
     public static ScheduledUpgrade Begin(ushort level, DateTimeOffset now)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(level, FeatureLevels.RequestSlots);
-        var code = level switch { FeatureLevels.RequestSlots => 0, FeatureLevels.GrowingKeyspaces => 1, _ => level };
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(level, FeatureLevels.BoundedWork);
+        ArgumentOutOfRangeException.ThrowIfEqual(level, FeatureLevels.GrowingKeyspaces);
+        var code = level % FeatureLevels.RequestSlots;
 
         // If all bits would be 0, the delay begins one unit later.
         return level <= FeatureLevels.Initial ? None : new((ushort)Math.Max(1, (code << TimeBits) + (int)(UnitsOf(now) & TimeMask)));

@@ -380,7 +380,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                 ? throw new StoreException(
                     ErrorCode.IdentityMismatch,
                     $"Another silo of {Local.Name} runs an older release at feature level {record.MinimumLevels.Store}, but this silo needs level " +
-                    $"{FeatureLevels.Oldest}. If all silos run release 0.8, run `ostore upgrade finalize`. Otherwise {_environment.Program.UpgradeProcedure}.")
+                    $"{FeatureLevels.Oldest}. If all silos run release {ProgramRelease.Oldest.Name}, run `ostore upgrade finalize`. " +
+                    $"Otherwise {_environment.Program.UpgradeProcedure}.")
                 : false;
         }
 

@@ -6,12 +6,8 @@ namespace OrleansStore.Files.Copies;
 /// <param name="Silo">The name of the silo that serves it.</param>
 internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Silo)
 {
-    /// <summary>The number of the silo that serves the disk. Release 0.3 does not report it, and has only founding silos.</summary>
-    public SiloId Owner
-    {
-        get;
-        init => field = value == SiloId.None ? Datacenter : value;
-    } = Datacenter;
+    /// <summary>The number of the silo that serves the disk. By default, it is the founding silo of the datacenter.</summary>
+    public SiloId Owner { get; init; } = Datacenter;
 
     /// <summary>Whether this process can reach the disk now.</summary>
     public bool IsReachable { get; init; }
@@ -42,7 +38,7 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
     /// <summary>Whether the disk has space for new copies and is not being drained.</summary>
     public bool AcceptsCopies { get; init; }
 
-    /// <summary>Whether a write to the disk may send eager frames. Release 0.3 drops this field from the reports that it passes on.</summary>
+    /// <summary>Always true. Release 0.9 sends eager frames only to a disk that reports it.</summary>
     public bool AcceptsEagerFrames { get; init; }
 
     /// <summary>Whether the volume has no inodes left above its reserve.</summary>
@@ -66,7 +62,7 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
     /// <summary>When the last complete scrub ended; null if none has.</summary>
     public WallTime? ScrubbedAt { get; init; }
 
-    /// <summary>Whether the disk's datacenter has a master key; null if release 0.3 serves it, which does not report that.</summary>
+    /// <summary>Whether the disk's datacenter has a master key; null if the disk has not reported yet.</summary>
     public bool? Encrypts { get; init; }
 
     /// <summary>The copies in plaintext; null if the datacenter has no master key, or until they have been counted.</summary>

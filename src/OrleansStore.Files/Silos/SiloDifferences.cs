@@ -32,7 +32,7 @@ internal static class SiloDifferences
         Compare(
             ReadinessCodes.ProtectionDiffers, "The access mode", static own => own is null ? null : AccessModeNames.Of(own.Access),
             "Set it for the whole store with `ostore access mode`.");
-        Compare(ReadinessCodes.ReleaseDiffers, "The release", static own => own?.Release ?? "0.3", "Upgrade the remaining processes one at a time.");
+        Compare(ReadinessCodes.ReleaseDiffers, "The release", static own => own?.Release, "Upgrade the remaining processes one at a time.");
         var limits = reports.Select(static report => report.Protection?.MemoryLimitBytes).ToList();
         if (limits.Min() < MinMemoryShare * limits.Max())
         {

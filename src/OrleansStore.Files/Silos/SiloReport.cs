@@ -24,13 +24,13 @@ internal sealed record SiloReport(
 {
     private const int MaxFlows = 32;
 
-    /// <summary>Its heaviest callers. Null in the reports of releases before 0.5.</summary>
-    public FlowStatus[]? Flows { get; init; }
+    /// <summary>Its heaviest callers.</summary>
+    public FlowStatus[] Flows { get; init; } = [];
 
-    /// <summary>Null in the report of release 0.3.</summary>
+    /// <summary>Its protection, release and memory; null until the process has started.</summary>
     public SiloProtection? Protection { get; init; }
 
-    /// <summary>Its background work. Null in the report of release 0.3.</summary>
+    /// <summary>Its background work; null until the process has started.</summary>
     public WorkerStatus[]? Workers { get; init; }
 
     /// <summary>Null if its storage cannot have tables.</summary>

@@ -227,7 +227,7 @@ internal sealed class BlockReplication
             var request = new DiskRequest(DiskRequestKind.Write, _home, _block.Shape, copies)
             {
                 Rest = frames[0].Bytes,
-                FrameCount = isEager && route.Report.AcceptsEagerFrames ? frames.Length - 1 : 0,
+                FrameCount = isEager ? frames.Length - 1 : 0,
             };
             var chain = new ChainWriter(channel, request, OnRemoteCopyEnded);
             foreach (var frame in frames[1..])

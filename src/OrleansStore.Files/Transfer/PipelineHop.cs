@@ -81,8 +81,7 @@ internal sealed class PipelineHop(TransferContext context, BlockStream upstream,
 
         if (next is { Channel: { } channel })
         {
-            var eagerFrames = next.Report.AcceptsEagerFrames ? request.FrameCount : 0;
-            _successor = new ChainWriter(channel, request with { Copies = [.. onward], FrameCount = eagerFrames }, Report);
+            _successor = new ChainWriter(channel, request with { Copies = [.. onward] }, Report);
 
             // A silo that only passes the block on leaves the decision to the sender, which may have no other way to the disk.
             if (_writers.Count > 0)

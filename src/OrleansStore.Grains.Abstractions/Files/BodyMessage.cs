@@ -14,7 +14,7 @@ internal sealed record BodyMessage(long Length, uint Crc32C, ReadOnlyMemory<byte
     /// <summary>The bytes of whichever form the message has.</summary>
     public ReadOnlyMemory<byte>[] Pieces => Packed is null ? Unpacked : FileBatches.Unpack(Packed);
 
-    /// <summary>Whether the silo knows <see cref="Packed"/>. It does not cross a process boundary.</summary>
+    /// <summary>Whether the bytes are worth packing, because they are many and go to another process. It does not cross a process boundary.</summary>
     [field: NonSerialized]
     public bool MayPack { get; init; }
 

@@ -4,8 +4,8 @@ namespace OrleansStore.Grains.Abstractions.Files;
 
 /// <summary>Splits the bytes of a file for messages. One call carries one batch of pieces.</summary>
 /// <remarks>
-/// Orleans serializes an array of <see cref="ReadOnlyMemory{T}"/> byte by byte, as a field each. Batches are therefore packed into arrays of bytes, unless
-/// the receiver may be of release 0.8, which does not know that form.
+/// Orleans serializes an array of <see cref="ReadOnlyMemory{T}"/> byte by byte, as a field each. Large batches for another process are therefore packed
+/// into arrays of bytes.
 /// </remarks>
 internal static class FileBatches
 {

@@ -180,7 +180,7 @@ internal sealed class GatewayStream : IPeerConnection
                 var read = await _output.Reader.ReadAsync(_broken.Token);
                 var isAll = read.Buffer.Length <= MaxBatchBytes;
                 var taken = isAll ? read.Buffer : read.Buffer.Slice(0, MaxBatchBytes);
-                var batch = new StreamBatch(Id, _local, sequence, taken.ToArray(), IsLast: read.IsCompleted && isAll) { AcceptsOneWayCalls = true };
+                var batch = new StreamBatch(Id, _local, sequence, taken.ToArray(), IsLast: read.IsCompleted && isAll);
                 _output.Reader.AdvanceTo(taken.End);
                 var sending = SendAsync(batch);
                 if (batch.IsLast)

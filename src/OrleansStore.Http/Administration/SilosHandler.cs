@@ -27,7 +27,7 @@ internal static class SilosHandler
         return new(
             report.Datacenter, report.Silo, report.UptimeMs, readiness.IsReady, HealthHandler.ReasonsOf(readiness), [.. links], report.Reads, report.Writes,
             report.Failed, report.Protection is { } own ? ToEntry(own) : null, report.Workers?.Select(ToEntry).ToList(),
-            report.Tables is { } tables ? ToEntry(tables) : null, report.Flows?.Select(ToEntry).ToList());
+            report.Tables is { } tables ? ToEntry(tables) : null, report.Flows.Select(ToEntry).ToList());
     }
 
     private static FlowEntry ToEntry(FlowStatus flow) => new(flow.Keyspace, flow.User, flow.Running, flow.Waiting, flow.EndedPerSecond, flow.RefusedPerSecond);

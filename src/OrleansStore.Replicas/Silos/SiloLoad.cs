@@ -10,7 +10,7 @@ namespace OrleansStore.Service.Silos;
 /// <param name="Replicas">The replicas that it has or should have.</param>
 internal sealed record SiloLoad(Epoch Epoch, long CapacityBytes, long FreeBytes, double FilledShare, ImmutableArray<ReplicaLoad> Replicas)
 {
-    /// <summary>The free space of its volume, including the reserve. It and the reserves are 0 in a report of release 0.4.</summary>
+    /// <summary>The free space of its volume, including the reserve.</summary>
     public long AvailableBytes { get; init; }
 
     /// <summary>The free space below which it refuses writes.</summary>

@@ -65,11 +65,6 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await base.ValidateAsync(router, context, cancellationToken);
-        if (transaction.ComparesIndexes)
-        {
-            router.Environment.RequireIndexes();
-        }
-
         _plan = await WritePlanner.PlanAsync(router, transaction, cancellationToken) with { NeedsOneBucket = NeedsOneBucket };
     }
 

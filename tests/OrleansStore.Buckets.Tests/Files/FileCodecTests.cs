@@ -39,8 +39,4 @@ public sealed class FileCodecTests
 
     [Fact]
     public void OnlyPutsAndDeletes_HandOver() => Assert.Throws<InvalidOperationException>(() => Operation.DeleteRange(Name("a")).HandingOver());
-
-    [Fact]
-    public void Survey_OfTheLastRelease_HasNoFiles() =>
-        Assert.Equal(new BucketSurvey(5, 1, true), BucketSurvey.Read(Convert.FromHexString("0500000000000000010000000000000001")));
 }

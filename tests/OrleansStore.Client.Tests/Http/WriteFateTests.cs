@@ -207,7 +207,7 @@ public sealed class WriteFateTests
     [Fact]
     public async Task Transaction_SendsTheSameBodyAgain_WhenACopyIsLost()
     {
-        const string answer = """{"revision":4,"bucket":1,"durability":3,"requestId":"k:r","operations":["created","missing"]}""";
+        const string answer = """{"revision":4,"bucket":1,"durability":3,"requestId":"k:r","results":[{"outcome":"created"},{"outcome":"missing"}]}""";
         await using var server = ScriptedServer.Answering(ScriptedReply.Reset(), ScriptedReply.Of(200, answer).Truncated(5), ScriptedReply.Of(200, answer));
         using var store = Scripted.Connect(server);
 
@@ -217,7 +217,7 @@ public sealed class WriteFateTests
         Assert.Equal((new Revision(4), 3), (outcome.ThrowIfNotApplied().Revision, outcome.ThrowIfNotApplied().DurableCopies));
         Assert.Equal(3, server.Requests.Count);
         Assert.Equal(
-            """{"guards":[{"key":"a","revision":3}],"""
+            """{"if":[{"key":"a","revision":3}],"""
             + """
             "then":[{"put":{"key":"a","value":"eA==","contentType":"text/plain; charset=utf-8"}},{"delete":{"key":"b"}}]}
             """,

@@ -64,7 +64,7 @@ public sealed class UpgradeTests
         store.AwaitReady();
         var version = store.Run(1, static (datacenter, _) => datacenter.GetVersionAsync());
         Assert.Equal(
-            (FeatureLevels.Oldest, true, "dc3 runs release 0.8.0, which supports feature level 8."), (version.Level, version.CanGoBack, version.WaitsFor));
+            (FeatureLevels.Oldest, true, "dc3 runs release 0.9.0, which supports feature level 9."), (version.Level, version.CanGoBack, version.WaitsFor));
         Assert.Equal(ErrorCode.NotUpgraded, TryFinalize(store, 1));
 
         store.Upgrade(3, ProgramRelease.Current);

@@ -21,8 +21,6 @@ public sealed class GrowingRequestIdTests
     private const string Growing = "growing";
     private const int Clients = 200;
 
-    private static readonly ProgramRelease Release08 = new(9, FeatureLevels.GrowingKeyspaces, "0.8.0");
-
     [Theory, InlineData(false), InlineData(true)]
     public void Doublings_DivideSessionsAndKeys_AndEveryRetryGetsItsFirstResult(bool usesTables)
     {
@@ -105,28 +103,6 @@ public sealed class GrowingRequestIdTests
         }
 
         Assert.Equal(keys.Select(key => Read(store, 1, Fixed, key)), keys.Select(key => Read(store, 1, Growing, key)));
-    }
-
-    [Fact]
-    public void RequestsFromBeforeTheUpgrade_StayInAllHalves_AndAreAppliedOnce()
-    {
-        using var store = new VirtualCluster(new() { Datacenters = 1, BucketCount = 1, Program = Release08 });
-        store.PutKeyspace(new KeyspaceWish(Growing));
-        RequestId[] ids = [RequestId.ForKey("id"), RequestId.ForSession(SessionId.Create(store[1].Buckets.Wall, 0, 0), 1)];
-        var first = Array.ConvertAll(ids, id => Increment(store, Growing, id, "key").Revision);
-        store.Configure(1, static own => own with { Program = ProgramRelease.Current });
-        store.Restart(1);
-        Split(store, Growing, 2);
-        Assert.Equal((2, 2, 2), CountRemembered(store));
-
-        store[1].Uplink.FinalizeUpgrade();
-        store.RunUntil(() => ((IBucketClient)store[1].Buckets).FeatureFloor == FeatureLevels.RequestSlots);
-        store.World.RunFor(TimeSpan.FromSeconds(1));
-        Increment(store, Growing, RequestId.ForKey("later"), "other");
-        Split(store, Growing, 4);
-
-        Assert.Equal(first, Array.ConvertAll(ids, id => Increment(store, Growing, id, "key").Revision));
-        Assert.Equal(("2", (4, 4, 5)), (Read(store, 1, Growing, "key"), CountRemembered(store)));
     }
 
     [Fact]

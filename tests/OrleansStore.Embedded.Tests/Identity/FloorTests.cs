@@ -90,13 +90,13 @@ public sealed class FloorTests
         store.World.RunUntil(() => AreAt(store, Newest), Patience);
         store.Kill(store[3]);
         store[3].Disk = VirtualStore.EmptyDisk(99);
-        store[3].Program = new ProgramRelease(LinkLevel: 8, Supported: 7, "0.7.0");
+        store[3].Program = new ProgramRelease(LinkLevel: 9, Supported: 8, "0.8.0");
         store.Start(store[3]);
         store.World.RunUntil(() => store[3].Links?.Status().All(status => status.State == LinkState.Refused) == true, Patience);
         store.World.RunUntil(() => store[1].Links!.Status()[1].State == LinkState.Refused, Patience);
         Assert.All(
             store[3].Links!.Status().Append(store[1].Links!.Status()[1]),
-            status => Assert.Matches(@"dc3 runs release 0\.7, but dc[12] needs peers of release 0\.8\.0 or later; stop all servers", status.Reason));
+            status => Assert.Matches(@"dc3 runs release 0\.8, but dc[12] needs peers of release 0\.9\.0 or later; stop all servers", status.Reason));
         Assert.Equal(FormationPhase.Empty, store[3].Formation!.Own.Phase);
 
         store.Kill(store[3]);
@@ -110,6 +110,7 @@ public sealed class FloorTests
     [InlineData(1, 1)]
     [InlineData(7, 7)]
     [InlineData(8, 7)]
+    [InlineData(8, 8)]
     public void OlderData_IsRaisedToTheOldestLevel_WithoutAPeer_AndThenWaitsADay(ushort own, ushort common)
     {
         using var store = Formed(Old);
@@ -124,7 +125,7 @@ public sealed class FloorTests
 
         store.Start(store[3]);
         store.World.RunUntil(() => store[3].Formation?.Own.HoldsStore == true, Patience);
-        Assert.Equal(new MinimumFeatureLevels(8, 8, "0.8.0"), FormationRecord.Decode(Record, store[3].Disk.Content(Record)).MinimumLevels);
+        Assert.Equal(new MinimumFeatureLevels(9, 9, "0.9.0"), FormationRecord.Decode(Record, store[3].Disk.Content(Record)).MinimumLevels);
 
         store.Start(store[1]);
         store.Start(store[2]);

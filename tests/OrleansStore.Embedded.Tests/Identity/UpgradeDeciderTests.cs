@@ -90,10 +90,10 @@ public sealed class UpgradeDeciderTests
     }
 
     [Fact, Trait("Category", "Unit")]
-    public void EveryLevel_CanBeScheduled_InFifteenBits() => Assert.All(Enumerable.Range(1, FeatureLevels.Supported), static level =>
+    public void EveryLevel_CanBeScheduled_InFifteenBits() => Assert.All([FeatureLevels.Oldest, FeatureLevels.Supported], static (ushort level) =>
     {
-        var upgrade = ScheduledUpgrade.Begin((ushort)level, Start);
-        Assert.Equal((level > 1 ? level : 0, 0), (upgrade.Level, upgrade.Packed >> 15));
+        var upgrade = ScheduledUpgrade.Begin(level, Start);
+        Assert.Equal((level, 0), (upgrade.Level, upgrade.Packed >> 15));
     });
 
     [Fact]

@@ -111,22 +111,6 @@ public sealed class IndexUpkeepTests
         Assert.Null(AwaitSettled(store, People.Schema).Stall);
     }
 
-    [Fact]
-    public void Collections_AreRefused_UntilAnUpgradeIsFinalized()
-    {
-        using var store = new VirtualCluster(new() { Program = ProgramRelease.Oldest });
-        Fill(store, 10);
-        store.Numbers.ToList().ForEach(number => store.Upgrade(number, ProgramRelease.Current));
-        store.AwaitReady();
-        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Declare(store, 1, People.Schema)));
-
-        store.Execute(1, new FinalizeUpgradeRequest());
-        store.World.RunFor(TimeSpan.FromSeconds(5));
-        AwaitSettled(store, People.Schema);
-
-        Assert.Equal(10, Query(store, People.With("team", "red") with { Counts = true }).Count);
-    }
-
     private static CollectionStatus Declare(VirtualCluster store, int through, CollectionChange change) =>
         store.Execute(through, new CollectionRequest(People.Name, change));
 

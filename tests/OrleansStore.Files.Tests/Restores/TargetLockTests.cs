@@ -54,28 +54,6 @@ public sealed class TargetLockTests : IDisposable
         AssertWaitsFor(BeginSlowBackup(), name);
     }
 
-    // A server of release 0.8 holds it if its backup began before that upgrade was finalized.
-    [Fact]
-    public void Backup_WaitsForTheLockThatAllTargetsShared()
-    {
-        Start();
-        var (service, isHeld) = (_store.RouterOf(1), false);
-        var holder = _store.Begin(
-            1, () => RunnerLock.TryRunAsync(service.Service, service.Time, new SplitMix64(1), RunnerLock.Name, Every, HoldAsync, default));
-        _store.RunUntil(() => isHeld);
-
-        var backup = _store.Execute(2, new CreateBackupRequest("main"));
-        _store.World.RunFor(TimeSpan.FromSeconds(5));
-        Assert.Equal(("waiting", false), (_store.StepOf(2), holder.IsCompleted));
-        Assert.NotNull(_store.Await(backup, through: 2).Backup);
-
-        Task HoldAsync(RunnerLock held, CancellationToken cancellationToken)
-        {
-            isHeld = true;
-            return _store.World.Delay(TimeSpan.FromSeconds(10));
-        }
-    }
-
     private static BackupOptions OptionsOf(params (string Name, IBackupTarget Target)[] targets) =>
         new() { Targets = targets.ToDictionary(static each => each.Name, static each => each.Target) };
 

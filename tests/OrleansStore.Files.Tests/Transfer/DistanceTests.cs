@@ -62,19 +62,6 @@ public sealed class DistanceTests
     }
 
     [Fact]
-    public void Frames_WaitForCredit_WhenTheDisksReportAsRelease03Does()
-    {
-        using var cluster = Start();
-        var directory = cluster.TransfersOf(1).Directory;
-        foreach (var route in directory.Routes.Where(static route => route.Local is null))
-        {
-            directory.Update(new(route.Report.Owner, Silo: null), route.Channel!, [route.Report with { AcceptsEagerFrames = false }]);
-        }
-
-        Assert.InRange(Trips(cluster, () => cluster.StoreBlock(RandomBytes(MiB))), 1.9, 2.1);
-    }
-
-    [Fact]
     public void SmallBlock_IsStoredInOneRoundTrip_WhenADatacenterIsDead()
     {
         using var cluster = Start();

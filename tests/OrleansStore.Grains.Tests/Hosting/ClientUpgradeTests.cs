@@ -2,18 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
-using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Tests.Harness;
 
 namespace OrleansStore.Grains.Tests.Hosting;
-
-/// <summary>The grain that a client of release 0.8 calls if it has no token.</summary>
-[Alias("orleansstore.router")]
-public interface IAnonymousGrainOfRelease08 : IGrainWithIntegerKey
-{
-    [Alias("write")]
-    ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout);
-}
 
 /// <summary>Orleans clients are upgraded before the silos.</summary>
 [Trait("Category", "Slow")]
@@ -41,9 +32,6 @@ public sealed class ClientUpgradeTests : IDisposable
             await UseEveryGrainAsync(store);
         }
 
-        // This shows that the interface above is that of the release.
-        Assert.Equal(WriteStatus.Applied, (await WriteAsOldClientAsync(grains, "before")).Result?.Status);
-
         await older.TerminateAsync();
         await using var newer = new SiloRun(_folder.Path, Flags);
         await newer.ReadyAsync(1);
@@ -54,25 +42,7 @@ public sealed class ClientUpgradeTests : IDisposable
         }
 
         Assert.Equal("4", await stores[0].GetTextAsync("count"));
-        await Assert.ThrowsAnyAsync<Exception>(() => WriteAsOldClientAsync(grains, "after"));
-        Assert.Null(await stores[0].GetTextAsync("after"));
     }
-
-    [Fact]
-    public async Task ClientOfRelease08_WithoutAToken_Fails_InsteadOfRunningAnonymously()
-    {
-        await using var server = new SiloRun(_folder.Path, Flags);
-        await server.ReadyAsync(1);
-        using var client = await ConnectAsync();
-        var grains = client.Services.GetRequiredService<IClusterClient>();
-
-        await Assert.ThrowsAsync<ArgumentException>(() => WriteAsOldClientAsync(grains, "key"));
-
-        Assert.Null(await new GrainStore(grains, new() { Timeout = Patience }).GetTextAsync("key"));
-    }
-
-    private static async Task<RouterAnswer<WriteResult>> WriteAsOldClientAsync(IGrainFactory grains, string key) =>
-        await grains.GetGrain<IAnonymousGrainOfRelease08>(0).WriteAsync(Transaction.Of(Operation.Increment(key)), default, TimeSpan.FromSeconds(20));
 
     private static async Task UseEveryGrainAsync(GrainStore store)
     {

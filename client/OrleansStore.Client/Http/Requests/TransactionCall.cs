@@ -38,7 +38,7 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
         var answer = ContractJson.Read<TransactionAnswer>(body.Span);
         var succeeded = answer.Succeeded ?? true;
-        ImmutableArray<OperationOutcome>? outcomes = (answer.Results?.Select(OutcomeOf) ?? answer.Operations)?.ToImmutableArray();
+        var outcomes = answer.Results?.Select(OutcomeOf).ToImmutableArray();
         return outcomes is { } all && all.Length == (succeeded ? transaction.Operations : transaction.Otherwise).Length
             ? new WriteOutcome.Applied(Id, answer.Revision, answer.Durability ?? 0, all)
             {

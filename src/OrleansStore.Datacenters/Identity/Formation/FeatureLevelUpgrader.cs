@@ -26,7 +26,7 @@ internal sealed class FeatureLevelUpgrader(
 
     public StoreVersion DescribeVersion() => VersionReport.Create(state.Record, program, SupportedLevel, peers.FindRelease, time.GetUtcNow());
 
-    /// <summary>Raises older data to the oldest supported level. Peers of release 0.8 adopt it, as if an operator had finalized.</summary>
+    /// <summary>Raises older data to the oldest supported level. Peers of the oldest release adopt it, as if an operator had finalized.</summary>
     public async ValueTask RaiseOlderDataAsync()
     {
         var before = state.Record;

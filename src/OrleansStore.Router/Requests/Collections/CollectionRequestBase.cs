@@ -41,7 +41,6 @@ internal abstract class CollectionRequestBase<TResult>(string name) : StoreReque
     public sealed override ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         (Router, _started, Callers, Own) = (router, router.Now, context, context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) });
-        router.Environment.RequireIndexes();
         return RunAsync(cancellationToken);
     }
 

@@ -109,10 +109,10 @@ internal sealed class RouterEnvironment : IDisposable
     /// <remarks>It has 48 bits of time and then 80 random bits, so a bucket inserts recent keys next to each other, in memory that is still cached.</remarks>
     public RequestId CreateRequestKey() => RequestId.ForKey($"{CreateTimestamp():x16}{Random.NextUInt64():x16}");
 
-    /// <summary>Lets an idempotency key hold only in the slots of its request, if the keyspace grows and all replicas understand that.</summary>
+    /// <summary>Lets an idempotency key hold only in the slots of its request, if the keyspace grows.</summary>
     /// <remarks>A bucket finds the result of an attempt in either form. Only requests that are routed by their keys may use this.</remarks>
     public RequestIdentity LimitToSlots(RequestIdentity identity, bool grows) =>
-        grows && identity.Id.Form == RequestIdForm.Opaque && Client.FeatureFloor >= FeatureLevels.RequestSlots ? identity with { IsPerSlot = true } : identity;
+        grows && identity.Id.Form == RequestIdForm.Opaque ? identity with { IsPerSlot = true } : identity;
 
     /// <summary>Returns 48 bits of wall-clock time, followed by 16 random bits that break ties.</summary>
     private ulong CreateTimestamp() => ((ulong)Wall.UnixMilliseconds << 16) | (ushort)Random.NextUInt64();
@@ -134,17 +134,6 @@ internal sealed class RouterEnvironment : IDisposable
             ? $"This datacenter is not ready: {reason}"
             : "A feature level, topology or upload that the request needs was not available in time. Try again.",
         isTransient: true);
-
-    /// <summary>Refuses a request that needs indexes while a replica may not know them.</summary>
-    /// <exception cref="StoreException">The store has a lower feature level, or this datacenter has not learned its level yet.</exception>
-    public void RequireIndexes()
-    {
-        if (Client.FeatureFloor < FeatureLevels.Indexes)
-        {
-            throw Status.NotReadyReason is not null ? CreateTimeout() : new StoreException(
-                ErrorCode.NotUpgraded, $"Collections need feature level {FeatureLevels.Indexes}. Upgrade all datacenters, and finalize the upgrade.");
-        }
-    }
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = Options.ThrottleDelay };
 
