@@ -108,10 +108,18 @@ public sealed partial class Topology
     internal RestoreMark? FindRestore(string name) =>
         name == Keyspace.DefaultName ? FindRestore(KeyspaceId.Default) : FindKeyspace(name) is { } found ? FindRestore(found.Id) : null;
 
-    /// <summary>Adds a mark to a topology that has not been proposed yet, and keeps its epoch.</summary>
-    internal Topology AmendWithRestore(RestoreMark mark) => new(
-        Epoch, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals,
-        KeyspaceSet with { Restores = [.. Restores.Add(mark).OrderBy(static each => each.Keyspace.Value)] }, AccessMode, SiloTable);
+    /// <summary>Sets the mark of a keyspace in a topology that has not been proposed yet, and keeps its epoch.</summary>
+    internal Topology AmendWithRestore(RestoreMark mark) => Amend(KeyspaceSet with
+    {
+        Restores = [.. Restores.RemoveAll(each => each.Keyspace == mark.Keyspace).Add(mark).OrderBy(static each => each.Keyspace.Value)],
+    });
+
+    /// <summary>Removes a keyspace with its mark and keeps the epoch, so that one change can put another keyspace in its place.</summary>
+    internal Topology AmendWithout(Keyspace keyspace) => Amend(KeyspaceSet.WithPlan(keyspace.Id, default) with
+    {
+        All = Keyspaces.Remove(keyspace),
+        Restores = Restores.RemoveAll(mark => mark.Keyspace == keyspace.Id),
+    });
 
     /// <summary>Makes the topology of the next epoch without some marks, or returns this one if it has none of them.</summary>
     internal Topology WithoutRestores(IReadOnlyList<RestoreMark> marks) =>
@@ -147,6 +155,8 @@ public sealed partial class Topology
         var pastGoals = movesBuckets && !HasChanged ? [Goal] : PastGoals;
         return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, pastGoals, keyspaces, AccessMode, silos ?? SiloTable);
     }
+
+    private Topology Amend(KeyspaceSet keyspaces) => new(Epoch, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals, keyspaces, AccessMode, SiloTable);
 
     private KeyspaceSet Change(string name, Func<Keyspace, Keyspace> change) => FindKeyspace(name) is { } found
         ? KeyspaceSet with { All = Keyspaces.Replace(found, change(found) with { Changed = Epoch.Next }) }

@@ -13,8 +13,10 @@ internal static class TopologyPolicies
 
     /// <summary>Whether a keyspace has a directory with object lock. One that an unfinished restore has created does not count.</summary>
     public static bool HasLockedFiles(this Topology topology, string keyspace) =>
-        topology.FindKeyspace(keyspace) is { State: KeyspaceState.Active } found && topology.FindRestore(found.Id)?.Epoch != found.Changed
-        && found.Rules.Versions.HasLock;
+        topology.FindKeyspace(keyspace) is { State: KeyspaceState.Active } found && !topology.IsCreatedByRestore(found) && found.Rules.Versions.HasLock;
+
+    /// <summary>Whether a keyspace did not exist before its unfinished restore. One that was changed since may be older, and does not count.</summary>
+    public static bool IsCreatedByRestore(this Topology topology, Keyspace keyspace) => topology.FindRestore(keyspace.Id)?.Epoch == keyspace.Changed;
 
     /// <summary>Makes the topology of the next epoch with other rules for the default keyspace.</summary>
     public static Topology WithDefaultRules(this Topology topology, KeyspaceRules rules) =>

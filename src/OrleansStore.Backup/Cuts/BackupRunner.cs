@@ -98,6 +98,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         writer.Begin(DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds), topology.Epoch.Value, described);
         unavailable.ForEach(keyspace =>
             writer.AddOmission(keyspace.Name, $"The keyspace {keyspace.Name} was left out, because one of its buckets has no majority."));
+        restoring.ForEach(keyspace => AddOmission(writer, topology, keyspace));
         foreach (var keyspace in keyspaces)
         {
             try
@@ -109,8 +110,20 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
                 throw new CutLostException($"the keyspace {keyspace.Name} was deleted before it was copied");
             }
         }
+    }
 
-        restoring.ForEach(keyspace => writer.AddNote($"The keyspace {keyspace.Name} was left out, because it was being restored."));
+    // A copy that is being restored under a new name was never part of the store, so the backup is complete without it.
+    private static void AddOmission(BackupWriter writer, Topology topology, KeyspaceStatus restoring)
+    {
+        var text = $"The keyspace {restoring.Name} was left out, because it was being restored.";
+        if (topology.IsCreatedByRestore(topology.FindKeyspace(restoring.Name)!) && topology.FindRestore(restoring.Id)!.Source != restoring.Name)
+        {
+            writer.AddNote(text);
+        }
+        else
+        {
+            writer.AddOmission(restoring.Name, text);
+        }
     }
 
     private async Task CopyAsync(Cut cut, KeyspaceStatus keyspace, BackupWriter writer, CancellationToken cancellationToken)

@@ -19,12 +19,11 @@ internal sealed class RestoreAbort(KeyspaceRouter router)
         {
             if (mark.Keyspace == KeyspaceId.Default)
             {
-                await EmptyAsync(new RestoreChannel(router, mark), cancellationToken);
-                note($"The keyspace {Keyspace.DefaultName} is open again, without the records of the backup {mark.Backup}.");
+                note(await ReopenAsync(router, mark, cancellationToken));
             }
             else if (router.Map.Topology is var topology && topology.FindRestore(mark.Keyspace) == mark)
             {
-                note(await AbortAsync(topology.Keyspaces.First(keyspace => keyspace.Id == mark.Keyspace), mark, cancellationToken));
+                note(await AbortAsync(topology, mark, cancellationToken));
             }
         }
 
@@ -34,27 +33,40 @@ internal sealed class RestoreAbort(KeyspaceRouter router)
         }
     }
 
+    /// <summary>Removes the loaded records, and leaves the mark.</summary>
     /// <exception cref="StoreException">The keyspace is completely loaded, or the store has failed.</exception>
-    public async Task EmptyAsync(RestoreChannel channel, CancellationToken cancellationToken)
+    public static async Task UnloadAsync(RestoreChannel channel, CancellationToken cancellationToken)
     {
-        var mark = channel.Mark;
         if (!await channel.TryAbortAsync(cancellationToken))
         {
             throw new StoreException(
                 ErrorCode.PreconditionFailed,
-                $"The restore of the backup {mark.Backup} has loaded everything and has begun to open the keyspaces. Repeat it to finish.");
+                $"The restore of the backup {channel.Mark.Backup} has loaded everything and has begun to open the keyspaces. Repeat it to finish.");
         }
-
-        await router.Status.Restores.OpenAsync([mark], cancellationToken);
     }
 
-    private async Task<string> AbortAsync(Keyspace keyspace, RestoreMark mark, CancellationToken cancellationToken)
+    /// <summary>Removes the loaded records, and opens the keyspace.</summary>
+    /// <exception cref="StoreException">The keyspace is completely loaded, or the store has failed.</exception>
+    public async Task EmptyAsync(RestoreChannel channel, CancellationToken cancellationToken)
     {
-        // A restore creates and marks a keyspace in one epoch. One that was changed since then may be older than the mark, so it stays too.
-        if (keyspace.State == KeyspaceState.Active && keyspace.Changed != mark.Epoch)
+        await UnloadAsync(channel, cancellationToken);
+        await channel.Router.Detacher.ReattachAsync(cancellationToken);
+        await router.Status.Restores.OpenAsync([channel.Mark], cancellationToken);
+    }
+
+    private async Task<string> ReopenAsync(KeyspaceRouter keyspace, RestoreMark mark, CancellationToken cancellationToken)
+    {
+        await EmptyAsync(new RestoreChannel(keyspace, mark), cancellationToken);
+        return $"The keyspace {keyspace.Routes.Name} is open again, without the records of the backup {mark.Backup}. "
+            + (await keyspace.Statistics.GetUsageAsync(cancellationToken) is { Records: 0, Files: 0 } ? "It is empty." : "It has its former data.");
+    }
+
+    private async Task<string> AbortAsync(Topology topology, RestoreMark mark, CancellationToken cancellationToken)
+    {
+        var keyspace = topology.Keyspaces.First(each => each.Id == mark.Keyspace);
+        if (keyspace.State == KeyspaceState.Active && !topology.IsCreatedByRestore(keyspace))
         {
-            await EmptyAsync(new RestoreChannel(await router.Directory.OpenAsync(keyspace.Name, cancellationToken), mark), cancellationToken);
-            return $"The keyspace {keyspace.Name} is open again, without the records of the backup {mark.Backup}.";
+            return await ReopenAsync(await router.Directory.OpenAsync(keyspace.Name, cancellationToken), mark, cancellationToken);
         }
 
         // No caller has used the keyspace, so it has no transactions to finish first.

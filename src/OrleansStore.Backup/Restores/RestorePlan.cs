@@ -142,7 +142,9 @@ internal static class RestorePlan
     {
         var name = spec.As ?? source.Name;
         var mark = topology.FindRestore(name);
-        var isResumed = mark is not null && (mark.Backup, mark.Source) == (spec.MarkedBackup, source.Name);
+
+        // A named keyspace that still has its former data must be replaced first.
+        var isResumed = mark is not null && (mark.Backup, mark.Source) == (spec.MarkedBackup, source.Name) && (!mark.Replaces || name == Keyspace.DefaultName);
         var replaces = !isResumed && (mark is not null || topology.FindKeyspace(name) is not null);
         var filled = name == Keyspace.DefaultName ? KeyspaceId.Default : spec.Replaces ? null : topology.FindKeyspace(name)?.Id;
         if (filled is { } id && topology.SplitPlanOf(id).IsOpen)
@@ -159,8 +161,8 @@ internal static class RestorePlan
         return !replaces || spec.Replaces ? new KeyspaceRestore(source, keyspace, isResumed, replaces)
             : mark is null ? new KeyspaceRestore(source, keyspace with { MustExist = true }, IsResumed: false, Replaces: false)
             : throw Refuse(
-                $"The keyspace {name} is being restored from the keyspace {mark.Source} of the backup {mark.Backup}. Repeat that restore to finish it, " +
-                "or add --replace.");
+                $"The keyspace {name} is being restored from the keyspace {mark.Source} of the backup {mark.Backup}. " +
+                (mark.Replaces ? "To continue, add --replace." : "Repeat that restore to finish it, or add --replace."));
     }
 
     // The placement of the default keyspace belongs to its store.

@@ -10,6 +10,7 @@ using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Routing.Keyspaces;
 using OrleansStore.Service.Routing.Restores;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Backup.Restores;
 
@@ -162,42 +163,53 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
         {
             await channel.FinishAsync(token);
             await RestoredIndexes.WaitAsync(channel.Router, operation.AddNote, token);
-
-            // A new keyspace lacks only its quotas. One that existed keeps its placement, and gets the other settings.
-            var policy = plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, Reads = null, FileCopies = null };
-            policy = plan.IsDefault ? plan.Spec.Policy : policy;
-            if (plan.Spec != plan.LoadingSpec || plan.Spec.ChangeVersions is not null
-                || ((plan.FillsExisting || plan.IsResumed || plan.IsDefault) && policy != new KeyspacePolicy()))
-            {
-                await router.Status.PutKeyspaceAsync(
-                    new(plan.Spec.Name) { MustExist = true, Policy = policy, ChangeVersions = plan.Spec.ChangeVersions }, token);
-            }
+            await ApplySettingsAsync(plan, token);
         }
 
         await router.Status.Restores.OpenAsync([.. keyspaces.Select(static each => each.Channel.Mark)], token);
         await router.Directory.CatchUpWithTopologyAsync(token);
     }
 
-    /// <summary>Removes what the keyspace replaces, and creates it with a mark. If it grows, it gets enough buckets for its records.</summary>
+    // A new keyspace lacks only its quotas. One that existed has its placement, and gets the other settings.
+    private async Task ApplySettingsAsync(KeyspaceRestore plan, CancellationToken cancellationToken)
+    {
+        var policy = plan.IsDefault ? plan.Spec.Policy
+            : plan.Spec.Policy with { Synchronous = null, Asynchronous = null, Witness = null, Acknowledge = null, Reads = null, FileCopies = null };
+        var change = new KeyspaceWish(plan.Spec.Name) { MustExist = true, Policy = policy, ChangeVersions = plan.Spec.ChangeVersions };
+        if (!plan.IsDefault && (plan.Replaces || (plan.IsResumed && spec.Replaces)))
+        {
+            await router.Status.PutKeyspaceAsync(
+                change with { Policy = KeyspaceReplacement.ResetOthers(policy), ChangeVersions = _ => plan.Source.GetVersions() }, cancellationToken);
+        }
+        else if (plan.Spec != plan.LoadingSpec || plan.Spec.ChangeVersions is not null
+            || ((plan.FillsExisting || plan.IsResumed || plan.IsDefault) && policy != new KeyspacePolicy()))
+        {
+            await router.Status.PutKeyspaceAsync(change, cancellationToken);
+        }
+    }
+
+    /// <summary>Marks the keyspace, and creates or replaces it if necessary. If it grows, it gets enough buckets for its records.</summary>
     private async Task<RestoreChannel> CloseAsync(KeyspaceRestore plan, long bytes, RunningOperation operation, CancellationToken cancellationToken)
     {
-        if (plan is { Replaces: true, IsDefault: false })
+        if (plan is { Replaces: true, IsDefault: true } && router.Map.Topology.FindRestore(KeyspaceId.Default) is { } other)
         {
-            await router.Directory.DeleteAsync(plan.Spec.Name, destroysLockedFiles: false, cancellationToken);
+            // The keyspace stays closed until the new mark takes the place of the other one.
+            await RestoreAbort.UnloadAsync(new RestoreChannel(router, other), cancellationToken);
         }
-        else if (plan.Replaces && router.Map.Topology.FindRestore(KeyspaceId.Default) is { } other)
-        {
-            await new RestoreAbort(router).EmptyAsync(new RestoreChannel(router, other), cancellationToken);
-        }
-
-        if (plan is { IsResumed: false } and ({ IsDefault: true } or { FillsExisting: true }))
+        else if (plan is { IsResumed: false } and ({ IsDefault: true } or { FillsExisting: true }))
         {
             await new TargetDoubling(router, plan.Spec, operation.AddNote).RunAsync(bytes, cancellationToken);
         }
 
         var keyspace = plan.LoadingSpec;
         keyspace = keyspace with { BucketsInUse = keyspace.BucketsInUse is { } n ? RestorePlan.CountBucketsFor(n, bytes, keyspace.Policy, default) : null };
-        var mark = await router.Status.Restores.MarkAsync(keyspace, spec.MarkedBackup, plan.Source.Name, cancellationToken);
+        var (backup, source) = (spec.MarkedBackup, plan.Source.Name);
+        var mark = await (plan switch
+        {
+            { Replaces: true, IsDefault: false } => new KeyspaceReplacement(router, backup, source).RunAsync(keyspace, cancellationToken),
+            { Clears: true, IsResumed: false } => router.Status.Restores.MarkReplacedAsync(keyspace.Name, backup, source, cancellationToken),
+            _ => router.Status.Restores.MarkAsync(keyspace, backup, source, cancellationToken),
+        });
         await router.Directory.CatchUpWithTopologyAsync(cancellationToken);
         return new RestoreChannel(await router.Directory.OpenAsync(plan.Spec.Name, cancellationToken), mark);
     }
@@ -206,9 +218,9 @@ internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, Res
     private async Task<bool> BeginAsync(KeyspaceRestore plan, RestoreChannel channel, Revision highest, CancellationToken cancellationToken)
     {
         var outcome = await channel.BeginAsync(highest, plan.Clears, cancellationToken);
-        if (outcome == RestoreOutcome.NotEmpty && plan is { IsDefault: true, IsResumed: true })
+        if (outcome == RestoreOutcome.NotEmpty && plan is { Clears: true } or { IsDefault: true, IsResumed: true })
         {
-            // The earlier attempt may have emptied some buckets, so the keyspace stays closed.
+            // This attempt or an earlier one may have emptied some buckets, so the keyspace stays closed.
             throw RestorePlan.IsNotEmpty(plan, spec);
         }
 

@@ -26,4 +26,7 @@ internal enum RestoreOutcome
 
     /// <summary>The bucket must first decide a prepared transaction, or raise its feature level. Nothing changed.</summary>
     Busy = 8,
+
+    /// <summary>The restore has begun here, so the step that would abort it before that has changed nothing.</summary>
+    Begun = 9,
 }

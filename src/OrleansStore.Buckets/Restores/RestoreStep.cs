@@ -30,6 +30,9 @@ internal readonly record struct RestoreStep(RestoreAction Action, Epoch Epoch, R
         return new RestoreStep(replaces ? RestoreAction.Replace : RestoreAction.Begin, epoch, argument);
     }
 
+    /// <summary>Creates a step that aborts the restore only if it has not begun in the bucket. Below feature level 10, it always does.</summary>
+    public static RestoreStep AbortUnlessBegun(Epoch epoch) => new(RestoreAction.Abort, epoch, new byte[1]);
+
     public static bool IsStep(Transaction transaction) => transaction.Operations is [{ Value.Length: >= sizeof(ulong) } head, _] && head.Key == HeadKey;
 
     /// <summary>Whether a transaction is a step that adds no records, and must therefore also work while memory or disk space is short.</summary>

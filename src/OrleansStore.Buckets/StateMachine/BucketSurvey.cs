@@ -56,6 +56,9 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
     /// <param name="own">The keyspace of the bucket, which its state does not know otherwise.</param>
     public static Transaction Seal(KeyspaceId own) => Transaction.Of(Operation.Put(SealKey, ReadOnlyMemory<byte>.Empty, flags: own.Value));
 
+    /// <summary>The write that undoes <see cref="Seal"/>, when the keyspace stays after all.</summary>
+    internal static Transaction Unseal() => Transaction.Of(Operation.Delete(SealKey));
+
     internal static bool IsSeal(Transaction transaction) => transaction.Operations is [var only] && only.Key == SealKey;
 
     /// <summary>The keyspace of a bucket that is sealed; null for one that is not.</summary>

@@ -46,6 +46,9 @@ public static class FeatureLevels
     /// <summary>The level of release 0.10. From here on the work of a command is bounded by the index entries that it changes.</summary>
     internal const ushort BoundedWork = 10;
 
+    /// <summary>The level from which a bucket tells an abort that a restore has begun to delete its records.</summary>
+    internal const ushort WholeAborts = BoundedWork;
+
     /// <summary>The lowest level of a running store. A bucket is below it while it replays an old log, and until its leader is next awake.</summary>
     public const ushort Oldest = RequestSlots;
 

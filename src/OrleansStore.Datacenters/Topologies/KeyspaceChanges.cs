@@ -58,22 +58,30 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     /// <summary>As <see cref="Service.Requests.DeleteKeyspaceRequest"/>.</summary>
     public Task DeleteAsync(string name, bool destroysLockedFiles, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
-        // A silo that has been emptied cannot help a bucket to a majority, so the deletion need not wait for it.
+        var closed = await SilenceAsync(
+            topology => KeyspacePlan.Close(topology.RequireDeletable(name, destroysLockedFiles), name), topology => KeyspacePlan.Find(topology, name), token);
+        var removed = await _agreement.ChangeAsync(topology => KeyspacePlan.Remove(topology, KeyspacePlan.Find(closed, name)), token);
+        await AwaitAdoptionAsync(removed, token);
+        return removed;
+    }, cancellationToken);
+
+    /// <summary>Changes the topology, and waits until the datacenters that have not adopted it can no longer serve a keyspace by themselves.</summary>
+    public async Task<Topology> SilenceAsync(Func<Topology, Topology> change, Func<Topology, Keyspace> findKeyspace, CancellationToken cancellationToken)
+    {
+        // A silo that has been emptied cannot help a bucket to a majority, so there is no need to wait for it.
         var emptied = uplink.Topology.Silos.All(static each => each.IsServing) ? [] : (await silo.SurveyCopiesAsync()).ListEmptied();
-        var closed = await _agreement.ChangeAsync(topology => KeyspacePlan.Close(topology.RequireDeletable(name, destroysLockedFiles), name), token);
-        var keyspace = KeyspacePlan.Find(closed, name);
+        var closed = await _agreement.ChangeAsync(change, cancellationToken);
+        var keyspace = findKeyspace(closed);
         var others = await _agreement.UntilAsync(
-            closed.Epoch, holders => closed.DatacentersBeyond(holders.Concat(emptied)).Count() <= FewestReplicas(closed, keyspace) / 2, token);
+            closed.Epoch, holders => closed.DatacentersBeyond(holders.Concat(emptied)).Count() <= FewestReplicas(closed, keyspace) / 2, cancellationToken);
         if (others > 0)
         {
             // One of the other datacenters may be a leader, and can serve reads without a quorum round until its lease expires.
-            await Task.Delay(silo.Options.Raft.LeaseDuration, time, token);
+            await Task.Delay(silo.Options.Raft.LeaseDuration, time, cancellationToken);
         }
 
-        var removed = await _agreement.ChangeAsync(topology => KeyspacePlan.Remove(topology, keyspace), token);
-        await AwaitAdoptionAsync(removed, token);
-        return others;
-    }, cancellationToken);
+        return closed;
+    }
 
     /// <summary>As <see cref="IStoreStatusSource.FindLatestEpochAsync"/>.</summary>
     public async ValueTask<Epoch> FindLatestEpochAsync()

@@ -7,20 +7,22 @@ namespace OrleansStore.Placement.Keyspaces;
 /// for each keyspace that is being restored, by ascending number:
 ///   number (4), epoch (8), length (1) and id of the backup (ASCII), length (1) and name of the source keyspace (ASCII)
 /// </code>
+/// The name is followed by <c>!</c> if the restore replaces the data of the keyspace. Release 0.9 takes that for a restore from another keyspace.
 /// </remarks>
 internal static class RestoreCodec
 {
     private const int FixedBytes = 14;
+    private const char ReplacesSuffix = '!';
 
     public static void Write(BinaryWriter writer, KeyspaceSet keyspaces)
     {
-        writer.Write(keyspaces.Restores.Sum(static mark => FixedBytes + mark.Backup.Length + mark.Source.Length));
+        writer.Write(keyspaces.Restores.Sum(static mark => FixedBytes + mark.Backup.Length + SourceOf(mark).Length));
         foreach (var mark in keyspaces.Restores)
         {
             writer.Write(mark.Keyspace.Value);
             writer.Write(mark.Epoch.Value);
             TopologyCodec.WriteText(writer, mark.Backup);
-            TopologyCodec.WriteText(writer, mark.Source);
+            TopologyCodec.WriteText(writer, SourceOf(mark));
         }
     }
 
@@ -36,9 +38,12 @@ internal static class RestoreCodec
                 throw TopologyCodec.Damage($"a restore of keyspace {id}, which does not exist or is out of order");
             }
 
-            marks = marks.Add(new RestoreMark(id, new Epoch(reader.ReadUInt64()), TopologyCodec.ReadText(reader), TopologyCodec.ReadText(reader)));
+            var (epoch, backup, source) = (new Epoch(reader.ReadUInt64()), TopologyCodec.ReadText(reader), TopologyCodec.ReadText(reader));
+            marks = marks.Add(new RestoreMark(id, epoch, backup, source.TrimEnd(ReplacesSuffix)) { Replaces = source.EndsWith(ReplacesSuffix) });
         }
 
         return keyspaces with { Restores = marks };
     }
+
+    private static string SourceOf(RestoreMark mark) => mark.Replaces ? mark.Source + ReplacesSuffix : mark.Source;
 }

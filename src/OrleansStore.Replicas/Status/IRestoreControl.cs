@@ -17,6 +17,19 @@ internal interface IRestoreControl
     /// <exception cref="StoreException">The keyspace exists without that mark, or too few datacenters answered.</exception>
     Task<RestoreMark> MarkAsync(KeyspaceWish keyspace, string backup, string source, CancellationToken cancellationToken);
 
+    /// <summary>Marks an existing keyspace whose data are to be replaced. The mark of another restore is overwritten.</summary>
+    /// <exception cref="StoreException">The keyspace does not exist, or too few datacenters answered.</exception>
+    Task<RestoreMark> MarkReplacedAsync(string keyspace, string backup, string source, CancellationToken cancellationToken);
+
+    /// <summary>Removes a marked keyspace, and creates an empty marked one with its name in the same epoch.</summary>
+    /// <param name="former">The mark of the keyspace to remove.</param>
+    /// <param name="keyspace">The new keyspace.</param>
+    /// <param name="backup">The id of the backup.</param>
+    /// <param name="source">The name of the keyspace in the backup.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="StoreException">The mark is gone, the keyspace has object lock, or too few datacenters answered.</exception>
+    Task<RestoreMark> ReplaceAsync(RestoreMark former, KeyspaceWish keyspace, string backup, string source, CancellationToken cancellationToken);
+
     /// <summary>Removes marks in one epoch, so that their keyspaces open together.</summary>
     /// <exception cref="StoreException">A keyspace was deleted, or too few datacenters answered.</exception>
     Task OpenAsync(IReadOnlyList<RestoreMark> marks, CancellationToken cancellationToken);

@@ -37,6 +37,8 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
             { Action: RestoreAction.FindFile, Argument.Length: > 0 and <= VersionKeys.MaxBytes } =>
                 HasFile(step.Argument) ? RestoreOutcome.Done : RestoreOutcome.FileMissing,
             { Action: RestoreAction.Finish } => SetRestore(LastRestore with { Phase = RestorePhase.Complete }),
+            { Action: RestoreAction.Abort, Argument.Length: 1 } when settings.FeatureLevel >= FeatureLevels.WholeAborts && LastRestore.Epoch == step.Epoch
+                && LastRestore.Phase is RestorePhase.Clearing or RestorePhase.Loading => RestoreOutcome.Begun,
             { Action: RestoreAction.Abort } => AbortRestore(step.Epoch),
             _ => RestoreOutcome.Invalid,
         };

@@ -18,13 +18,30 @@ internal sealed class KeyspaceDetacher(
     public async ValueTask PrepareDeletionAsync(CancellationToken cancellationToken)
     {
         // If a bucket is known to have no majority, fail before sealing the others.
-        if (routes.Definition is { } keyspace && (!status.ReachesAllBuckets(keyspace) || !await TryDetachAsync(cancellationToken)))
+        if (routes.Definition is { } keyspace && (!ReachesAllBuckets || !await TryDetachAsync(cancellationToken)))
         {
             throw new StoreException(
                 ErrorCode.Unavailable,
                 $"The keyspace {keyspace.Name} is not deleted yet: a bucket has no majority or no free space, " +
                 "or waits for a transaction with another keyspace. Repeat the request.",
                 isTransient: true);
+        }
+    }
+
+    /// <summary>Whether no bucket is known to lack a majority.</summary>
+    public bool ReachesAllBuckets => routes.Definition is not { } keyspace || status.ReachesAllBuckets(keyspace);
+
+    /// <summary>Lets the keyspace take part in transactions with others again, because it is not deleted after all.</summary>
+    /// <exception cref="StoreException">A bucket took no write; transient.</exception>
+    public async Task ReattachAsync(CancellationToken cancellationToken)
+    {
+        var results = await statistics.QueryAllBucketsAsync(
+            async (map, bucket) => (await writer.DeliverAsync(map, bucket, BucketSurvey.Unseal(), cancellationToken)).Status
+                is WriteStatus.Applied or WriteStatus.NotFound,
+            isFailure: static isApplied => !isApplied);
+        if (results.Contains(false))
+        {
+            throw new StoreException(ErrorCode.Unavailable, $"A bucket of the keyspace {routes.Name} took no write. Repeat the request.", isTransient: true);
         }
     }
 

@@ -46,10 +46,19 @@ internal sealed class RestoreChannel(KeyspaceRouter router, RestoreMark mark)
     public async Task FinishAsync(CancellationToken cancellationToken) => Require(await SendToAllAsync(
         new RestoreStep(RestoreAction.Finish, mark.Epoch), static each => each is not (RestoreOutcome.Done or RestoreOutcome.Complete), cancellationToken));
 
-    /// <summary>Removes the loaded records and opens the buckets.</summary>
+    /// <summary>Removes the loaded records and opens the buckets. If the restore has deleted some of the former records, the rest go too.</summary>
     /// <returns>False if it is too late, because the buckets have begun to open with all their records.</returns>
-    public async Task<bool> TryAbortAsync(CancellationToken cancellationToken) => RestoreOutcome.Complete
-        != await SendToAllAsync(new RestoreStep(RestoreAction.Abort, mark.Epoch), static each => each == RestoreOutcome.Complete, cancellationToken);
+    public async Task<bool> TryAbortAsync(CancellationToken cancellationToken)
+    {
+        var first = new BucketId(0) { Keyspace = mark.Keyspace };
+        if (mark.Replaces && await SendAsync(first, RestoreStep.AbortUnlessBegun(mark.Epoch), cancellationToken) == RestoreOutcome.Begun)
+        {
+            await SendToAllAsync(RestoreStep.Begin(mark.Epoch, Revision.None, replaces: true), static each => each != RestoreOutcome.Done, cancellationToken);
+        }
+
+        return RestoreOutcome.Complete
+            != await SendToAllAsync(new RestoreStep(RestoreAction.Abort, mark.Epoch), static each => each == RestoreOutcome.Complete, cancellationToken);
+    }
 
     private RestoreOutcome Require(RestoreOutcome outcome) => outcome switch
     {

@@ -144,8 +144,10 @@ internal sealed class KeyspaceRoutes
             ReadsLocally = rules.ReadsLocally,
             AwaitsAllVoters = rules.AwaitsAllVoters,
             TryLearnSplit = _tryLearnSplit,
-            IsOverQuota = rules.QuotaBytes > 0 && RecordSize.Bytes >= rules.QuotaBytes,
-            IsOverFileQuota = rules.QuotaFileBytes > 0 && FileSize.Bytes >= rules.QuotaFileBytes,
+
+            // Quotas take effect after a restore, because the original may have exceeded them.
+            IsOverQuota = rules.QuotaBytes > 0 && RecordSize.Bytes >= rules.QuotaBytes && Restore is null,
+            IsOverFileQuota = rules.QuotaFileBytes > 0 && FileSize.Bytes >= rules.QuotaFileBytes && Restore is null,
         };
     }
 
