@@ -105,6 +105,18 @@ async def keyspace(fronts: Fronts, number: int) -> Held:
     return Held(lambda: fronts.http("POST", f"{path}/batch/put", {"puts": [{"key": f"{key}", "text": "x"} for key in range(200)]}), held.release)
 
 
+async def collection(fronts: Fronts) -> None:
+    indexes = [{"name": f"i{number}", "members": [{"path": ["links", "[]"], "kind": "text"}]} for number in range(16)]
+    await fronts.http("PUT", f"{TENANT}/collections/pages", {"indexes": indexes})
+    while not (await fronts.http("GET", f"{TENANT}/collections/pages"))["settled"]:
+        await asyncio.sleep(0.2)
+
+
+def document(fronts: Fronts, number: int) -> Awaitable[Held]:
+    """Stores 76 kB that have 3,200 index entries, which take 1.5 MB."""
+    return stored(fronts.http, f"{TENANT}/kv/pages/@doc/{number}", {"links": [f"{number}/{link}/".ljust(380, "x") for link in range(200)]})
+
+
 async def token_holders(fronts: Fronts) -> None:
     for number in range(HOLDERS):
         await fronts.root("PUT", f"/v1/access/users/holder{number}", {})
@@ -240,6 +252,7 @@ def change_watched(fronts: Fronts, number: int) -> Awaitable[object]:
 SHORT_HISTORY = ("--buckets", "64")
 ROWS = {
     "records": Row(lambda f, n: stored(f.http, f"{TENANT}/kv/r{n}", LARGE), "quota", buckets=64, quota=300 * MIB),
+    "documents": Row(document, "quota", quota=300 * MIB, callers=8, prepare=collection),
     "keyspaces": Row(keyspace, "keyspaces|buckets", None),
     "users": Row(lambda f, n: stored(f.root, f"/v1/access/users/u{n}", {}), "^4.*users", None, callers=1, flags=SHORT_HISTORY),
     "tokens": Row(token, "20000 credentials", None, callers=1, prepare=token_holders, flags=SHORT_HISTORY),

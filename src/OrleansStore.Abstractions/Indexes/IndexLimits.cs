@@ -31,6 +31,15 @@ internal static class IndexLimits
     /// <summary>The most entries that one write adds in one bucket.</summary>
     public const int MaxAddedEntries = 10_000;
 
+    /// <summary>The most entries that one write removes in one bucket, unless it changes at most <see cref="FewDocuments"/>.</summary>
+    public const int MaxRemovedEntries = 50_000;
+
+    /// <summary>A write may remove this many documents, however many entries they have.</summary>
+    public const int FewDocuments = 16;
+
+    /// <summary>The work, in bytes of entries, after which an expiry, the end of a lease or a deletion by prefix continues in the next command.</summary>
+    public const int MaxStepWork = 1024 * 1024;
+
     /// <summary>The most unique values that one write gains in one bucket.</summary>
     public const int MaxGainedValues = 512;
 

@@ -20,7 +20,7 @@ internal sealed class IndexRows
     /// <returns>Why the document does not have the shape of the paths; null if it does.</returns>
     public string? Visit(JsonElement document, Func<JsonElement[], bool> accept)
     {
-        var walk = new Walk(_members, accept);
+        var walk = new Walk(_members, document, accept);
         walk.Continue(new Pending(_root, document, Omitted: 0, Next: null));
         return walk.Problem;
     }
@@ -38,9 +38,10 @@ internal sealed class IndexRows
     /// <summary>A list of the values that the current row has yet to visit, each with the number of omitted names that lead to it.</summary>
     private sealed record Pending(Node Node, JsonElement Value, int Omitted, Pending? Next);
 
-    private sealed class Walk(ImmutableArray<IndexMember> members, Func<JsonElement[], bool> accept)
+    private sealed class Walk(ImmutableArray<IndexMember> members, JsonElement document, Func<JsonElement[], bool> accept)
     {
         private readonly JsonElement[] _row = new JsonElement[members.Length];
+        private readonly ElementCache<string, JsonElement> _found = new(document, static (name, parent) => DocumentJson.Find(parent, name));
 
         public string? Problem { get; private set; }
 
@@ -78,7 +79,7 @@ internal sealed class IndexRows
                 }
                 else
                 {
-                    var found = isNull || isArray ? default : DocumentJson.Find(value, child.Name);
+                    var found = isNull || isArray ? default : _found.Get(child.Name, value);
                     var isOmitted = omitted > 0 || (!isNull && !isArray && found.ValueKind == JsonValueKind.Undefined);
                     next = new Pending(child, found, isOmitted ? omitted + 1 : 0, next);
                 }

@@ -5,7 +5,7 @@ namespace OrleansStore.Indexes;
 /// <summary>Computes the encoded values of the entries that a document has in one index. Safe for concurrent use.</summary>
 internal sealed class IndexValues(IndexDefinition definition)
 {
-    // One long value is encoded again for each element of an array beside it.
+    // One long value is appended again for each element of an array beside it.
     private const int MaxEncodedBytes = 4 * StoreLimits.MaxValueBytes;
 
     private static readonly string TooMany = $"It would have more than {IndexLimits.MaxEntries} entries, or {IndexLimits.MaxRows} with repeated values.";
@@ -22,6 +22,7 @@ internal sealed class IndexValues(IndexDefinition definition)
     public List<byte[]> Of(JsonElement document, out string? problem)
     {
         var (found, rows, bytes, refusal) = (new List<byte[]>(1), 0, 0, default(string));
+        var encoded = new ElementCache<int, byte[]?>(document, TryEncode);
         problem = _rows.Visit(document, Add) ?? refusal;
         return problem is null ? found : [];
 
@@ -30,7 +31,7 @@ internal sealed class IndexValues(IndexDefinition definition)
             byte[] values = [];
             for (var i = 0; i < row.Length; i++)
             {
-                if (TryEncode(i, row[i]) is not { } value)
+                if (encoded.Get(i, row[i]) is not { } value)
                 {
                     refusal = $"{definition.Members[i]} must be of the kind {IndexJson.NameOf(definition.Members[i].Kind)}, or null.";
                     return false;

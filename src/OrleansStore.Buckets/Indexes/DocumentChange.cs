@@ -13,6 +13,10 @@ internal readonly record struct BuildEntry(IndexBuild Build, IndexEntry Entry)
 /// <summary>The difference between the entries of two values of one key. It is a function of the copy, the key and those values alone.</summary>
 internal sealed class DocumentChange
 {
+    // Changing an entry costs about as much as this many bytes of its key, and parsing a byte of a document costs about an eighth of one.
+    private const int EntryWork = 64;
+    private const int ParsedBytesPerWork = 8;
+
     private static readonly string NoObject = $"It is not a JSON object in UTF-8 with at most {IndexLimits.MaxDepth} levels.";
     private static readonly string NoId = $"The id of a document has 1 to {IndexLimits.MaxIdBytes} bytes.";
 
@@ -44,7 +48,7 @@ internal sealed class DocumentChange
 
     public List<BuildEntry> Gained { get; } = [];
 
-    public List<BuildEntry> Lost { get; } = [];
+    public List<BuildEntry> Lost { get; private set; } = [];
 
     /// <summary>The values of unique indexes that the document has before and after.</summary>
     public List<(IndexBuild Build, byte[] Values)> Kept { get; } = [];
@@ -55,9 +59,22 @@ internal sealed class DocumentChange
     /// <summary>Why a write of the new value is refused; null if it is valid.</summary>
     public IndexRefusal? Refusal { get; private set; }
 
+    /// <summary>An estimate of the cost of applying the change, in bytes of entries. It decides where commands end, so it is a stored format.</summary>
+    public long Work => Copy.Builds.IsEmpty ? 0 : WorkOf(Gained) + WorkOf(Lost) + (((_before?.Length ?? 0) + (_after?.Length ?? 0)) / ParsedBytesPerWork);
+
+    /// <summary>Returns a change that lists only the lost entries that are exclusive, and so needs less memory. It cannot be applied.</summary>
+    public DocumentChange WithExclusiveLosses()
+    {
+        var change = (DocumentChange)MemberwiseClone();
+        change.Lost = Lost.FindAll(static each => each.IsExclusive);
+        return change;
+    }
+
     /// <summary>Whether the same arguments have produced this change.</summary>
     public bool IsOf(CollectionCopy copy, ReadOnlyMemory<byte>? before, ReadOnlyMemory<byte>? after) =>
         ReferenceEquals(copy, Copy) && AreEqual(before, _before) && AreEqual(after, _after);
+
+    private static long WorkOf(List<BuildEntry> entries) => entries.Sum(static each => (long)EntryWork + each.Entry.Key.Bytes.Length);
 
     private static bool AreEqual(ReadOnlyMemory<byte>? left, ReadOnlyMemory<byte>? right) =>
         left.HasValue == right.HasValue && left.GetValueOrDefault().Span.SequenceEqual(right.GetValueOrDefault().Span);

@@ -92,5 +92,5 @@ internal sealed class LeaseReader(RecordTable records, Func<int> countFactor)
 
     // Finds the lease itself, or the reference that its owning bucket created here.
     private bool TryGetLease(LeaseId lease, out PackedRecord record) =>
-        records.Reader.TryGet(lease.Key, out record) || records.Reader.TryGet(LeaseReference.KeyOf(lease), out record);
+        records.Reader.TryGet(lease.Key, out record) || (records.Reader.TryGet(LeaseReference.KeyOf(lease), out record) && record.ExpiresAt is null);
 }

@@ -6,7 +6,9 @@ namespace OrleansStore.Buckets.Leases;
 /// The record that registers a lease in a bucket other than its owning bucket. Only outbox messages from the owning bucket create and delete it. They are
 /// applied in order, so it never reappears after the lease has ended.
 /// </summary>
-/// <remarks>Its key is <c>'R' 1 | lease id 16</c> in the system namespace. It is not assigned to a bucket by its hash.</remarks>
+/// <remarks>Its key is <c>'R' 1 | lease id 16</c> in the system namespace. It is not assigned to a bucket by its hash.
+/// <para>If one command cannot remove all documents of an ended lease, it leaves a reference that is due. That one accepts no records, and its expiry removes
+/// the next documents.</para></remarks>
 internal static class LeaseReference
 {
     private const byte Tag = (byte)'R';

@@ -14,6 +14,8 @@ internal struct FileRecordCounts(int records, int names, long fileBytes, int kep
     /// <summary>The block records, trash entries and leftovers, which a keeper looks after.</summary>
     public int Kept { get; private set; } = kept;
 
+    public void CountRemovedEntries(int count) => Records -= count;
+
     /// <summary>Counts a record that was added or removed.</summary>
     /// <param name="record">The record.</param>
     /// <param name="change">1 or -1.</param>

@@ -77,17 +77,27 @@ internal sealed class RecordTable
         Bytes -= sweep.FreedBytes;
     }
 
+    /// <inheritdoc cref="LayeredTree{TKey}.Add(Sweep{TKey})"/>
+    public void Add(IndexSweep sweep)
+    {
+        _records.Add(sweep.ByKey);
+        _files.CountRemovedEntries(sweep.ByKey.Removed);
+        Bytes -= sweep.FreedBytes;
+    }
+
     /// <summary>Repeats the sweeps of a state on a part of its tables. Call this after removing the hidden keys, and before any put.</summary>
     public void RepeatSweeps(LayeredView<ByKey> source)
     {
-        foreach (var sweep in source.Sweeps.Select(static each => new RecordSweep((RecordSelection)each.Rule)))
+        foreach (var rule in source.Sweeps.Select(static each => each.Rule))
         {
-            foreach (var record in sweep.Selection.Read(View()))
+            if (rule is RecordSelection selection)
             {
-                sweep.Count(record);
+                Repeat(selection);
             }
-
-            Add(sweep);
+            else
+            {
+                RepeatOnEntries(rule);
+            }
         }
     }
 
@@ -201,6 +211,28 @@ internal sealed class RecordTable
         prefix[0] = (byte)owner.Kind;
         BinaryPrimitives.WriteUInt128LittleEndian(prefix.AsSpan(1), owner.Id);
         return prefix;
+    }
+
+    private void Repeat(RecordSelection selection)
+    {
+        var sweep = new RecordSweep(selection);
+        foreach (var record in selection.Read(View()))
+        {
+            sweep.Count(record);
+        }
+
+        Add(sweep);
+    }
+
+    private void RepeatOnEntries(ISweepRule rule)
+    {
+        var sweep = new IndexSweep(rule);
+        foreach (var entry in Reader.Range(new KeyRange(NamespaceId.Indexes)).Where(each => rule.Apply(each.Item) is null))
+        {
+            sweep.Count(entry);
+        }
+
+        Add(sweep);
     }
 
     private void Forget(byte[] item)

@@ -91,15 +91,21 @@ internal sealed class StateSplit
                 || (LeaseId.TryRead(new StoreKey(record.Namespace, record.Key), out lease, out var rest) && rest.IsEmpty);
             if (isLease && !other.Records.Reader.TryGet(lease.Key, out _) && other.Records.CountOwnedBy(lease.Owner) > 0)
             {
-                Add(holder, lease.KeyOf(otherBucket));
-                Add(other, LeaseReference.KeyOf(lease));
+                // If the lease has already ended, each half removes its remaining documents by itself.
+                var endedAt = LeaseReference.TryRead(record.Key.Span, out _) ? record.ExpiresAt : null;
+                if (endedAt is null)
+                {
+                    Add(holder, lease.KeyOf(otherBucket), expiresAt: null);
+                }
+
+                Add(other, LeaseReference.KeyOf(lease), endedAt);
             }
         }
 
-        static void Add(StateParts half, StoreKey key)
+        static void Add(StateParts half, StoreKey key, WallTime? expiresAt)
         {
             var revision = half.Journal.BeginChange();
-            half.Writer.Store(PackedRecord.Pack(Operation.Put(key, default), revision, revision, version: 1, expiresAt: null));
+            half.Writer.Store(PackedRecord.Pack(Operation.Put(key, default), revision, revision, version: 1, expiresAt));
         }
     }
 

@@ -455,7 +455,7 @@ public sealed class BucketState
     {
         // Records removed together with a lease also count towards the limit.
         var limit = ExpirationsPerCommand;
-        while (_state.Journal.EventCount < limit && _state.Locks.TryGetDue(AppliedTime, out var due))
+        while (_state.Journal.EventCount < limit && !_state.Writer.IsExhausted && _state.Locks.TryGetDue(AppliedTime, out var due))
         {
             // The records of indexes have no events.
             limit -= due.Namespace == NamespaceId.Indexes ? 1 : 0;

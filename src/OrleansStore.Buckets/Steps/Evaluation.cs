@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Buckets.Steps;
 
@@ -208,10 +209,10 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
 
     private OrderedStepResult Delete(PlanStep.DeletePage step)
     {
-        var (found, bytes, hasMore) = (new List<PackedRecord>(), 0L, false);
+        var (found, bytes, work, hasMore) = (new List<PackedRecord>(), 0L, 0L, false);
         foreach (var record in Visit(step.Range).Where(each => !bucket.Stays(each)))
         {
-            hasMore = found.Count == step.Limit || bytes >= StoreLimits.MaxRangeDeletionBytes;
+            hasMore = found.Count == step.Limit || bytes >= StoreLimits.MaxRangeDeletionBytes || work >= IndexLimits.MaxStepWork;
             if (hasMore)
             {
                 break;
@@ -219,6 +220,7 @@ internal sealed class Evaluation(Plan plan, IEvaluatedBucket bucket, RecordsAsOf
 
             found.Add(record);
             bytes += record.Bytes.Length;
+            work += bucket.WorkOfRemoval(record);
         }
 
         var deleted = 0;

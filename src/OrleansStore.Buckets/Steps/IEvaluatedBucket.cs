@@ -24,6 +24,9 @@ internal interface IEvaluatedBucket
     /// <summary>Whether a deletion by prefix passes over a record.</summary>
     bool Stays(PackedRecord record);
 
+    /// <summary>Returns the work on indexes that the removal of a record causes, which limits a page of a deletion by prefix.</summary>
+    long WorkOfRemoval(PackedRecord record);
+
     /// <summary>Whether a request for a lock would be granted at once.</summary>
     bool IsLockFree(Operation request);
 

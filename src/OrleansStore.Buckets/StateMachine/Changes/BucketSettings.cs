@@ -17,6 +17,9 @@ internal sealed class BucketSettings(BucketLimits limits, ushort featureLevel = 
     /// <summary>Whether writes of schemas and documents are checked and indexed.</summary>
     public bool HasIndexes => FeatureLevel >= FeatureLevels.Indexes;
 
+    /// <summary>Whether the index entries that a command removes are limited.</summary>
+    public bool BoundsWork => FeatureLevel >= FeatureLevels.BoundedWork;
+
     public StatelessMembers Stateless { get; private set; } = StatelessMembers.None;
 
     /// <summary>Whether the state keeps only these settings, and ignores all other commands.</summary>

@@ -6,6 +6,7 @@ using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine.Indexes;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Buckets.StateMachine.Changes;
 
@@ -25,6 +26,9 @@ internal sealed class RecordWriter(
 
     // The entries that the running command has made holders of their locks.
     private readonly List<PackedRecord> _newHolders = [];
+
+    /// <inheritdoc cref="IndexWriter.IsExhausted"/>
+    public bool IsExhausted => indexes.IsExhausted;
 
     private VersionWriter Versions => field ??= new VersionWriter(settings, journal, records, effects, this);
 
@@ -165,6 +169,7 @@ internal sealed class RecordWriter(
         }
 
         _newHolders.Clear();
+        indexes.EndCommand();
     }
 
     private bool HasFileRules(NamespaceId space) => space.HoldsFiles && settings.FeatureLevel >= FeatureLevels.Growth;
@@ -241,7 +246,40 @@ internal sealed class RecordWriter(
     /// <summary>Deletes or releases the records of a lease that has ended.</summary>
     /// <param name="lease">The lease.</param>
     /// <param name="terms">Its terms if it is a local lease.</param>
-    private void EndOwned(LeaseId lease, LocalLease? terms) => RemoveAll(new RecordSelection(default, lease.Owner), ChangeKind.Expired, terms);
+    private void EndOwned(LeaseId lease, LocalLease? terms)
+    {
+        // Etcd and Consul promise that a lease ends at one revision, and they can grant its id again.
+        if (terms is null && settings.BoundsWork && FindFirstDocuments(lease) is { } first)
+        {
+            first.ForEach(owned => Remove(records.Complete(owned), ChangeKind.Expired));
+
+            // The reference has no event, because this revision may already have one for its key.
+            var revision = journal.BeginChange();
+            records.Put(PackedRecord.Pack(Operation.Put(LeaseReference.KeyOf(lease), default), revision, revision, version: 1, journal.Time));
+        }
+        else
+        {
+            RemoveAll(new RecordSelection(default, lease.Owner), ChangeKind.Expired, terms);
+        }
+    }
+
+    /// <summary>Returns the documents of a lease that this command can remove, or null if it can remove all.</summary>
+    private List<PackedRecord>? FindFirstDocuments(LeaseId lease)
+    {
+        var (documents, left) = (new List<PackedRecord>(), IsExhausted ? 0L : IndexLimits.MaxStepWork);
+        foreach (var owned in records.OwnedBy(lease.Owner).Where(each => indexes.IsIndexed(new StoreKey(each.Namespace, each.Key))))
+        {
+            if (left <= 0)
+            {
+                return documents;
+            }
+
+            documents.Add(owned);
+            left -= indexes.WorkOfRemoval(records.Complete(owned));
+        }
+
+        return null;
+    }
 
     /// <summary>Changes the first records of a selection one by one, and the other stored ones with a sweep, which needs no memory for each.</summary>
     private void RemoveAll(RecordSelection selection, ChangeKind kind, LocalLease? terms)

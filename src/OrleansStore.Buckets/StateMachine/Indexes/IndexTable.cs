@@ -10,6 +10,7 @@ internal sealed class IndexTable(RecordTable records)
 {
     private const int MaxCached = 256;
     private const int MaxCachedDocumentBytes = 4096;
+    private const int MaxCachedEntries = 64;
 
     private static readonly Revision First = new(1);
 
@@ -19,7 +20,17 @@ internal sealed class IndexTable(RecordTable records)
     // A change is computed when its write is admitted, checked and applied.
     private Dictionary<StoreKey, DocumentChange>? _changes;
 
-    public RecordReader Reader => records.Reader;
+    // The stored entries that the running command has removed, but that are still visible until the sweep is put in force.
+    private (RemovedDocuments Rule, IndexSweep Sweep)? _pending;
+
+    public RecordReader Reader
+    {
+        get
+        {
+            CompleteSweep();
+            return records.Reader;
+        }
+    }
 
     /// <summary>Whether a key can be that of a document or a schema. It is all that other writes pay for indexes.</summary>
     public static bool MayConcern(NamespaceId space, ReadOnlySpan<byte> key) => space == NamespaceId.Default && key.IndexOf("/@"u8) > 0;
@@ -28,7 +39,7 @@ internal sealed class IndexTable(RecordTable records)
 
     public ReadOnlyMemory<byte>? Find(StoreKey key) => ValueOf(records.Reader.TryGet(key, out var record) ? record : default);
 
-    public bool Has(StoreKey key) => records.Reader.TryGet(key, out _);
+    public bool Has(StoreKey key) => Reader.TryGet(key, out _);
 
     public void Put(StoreKey key, ReadOnlyMemory<byte> value, WallTime? expiresAt = null) =>
         records.Put(PackedRecord.Pack(Operation.Put(key, value, contentType: ""), First, First, version: 1, expiresAt));
@@ -40,6 +51,43 @@ internal sealed class IndexTable(RecordTable records)
         PackedRecord.WriteMapKey(mapKey, key.Namespace, key.Bytes.Span);
         return records.Remove(mapKey);
     }
+
+    /// <summary>Adds a removed document to the command's sweep. <see cref="Sweep"/> must then be called for each of its entries.</summary>
+    public void BeginSweep(CollectionCopy copy, StoreKey document)
+    {
+        if (_pending is null)
+        {
+            var rule = new RemovedDocuments();
+            _pending = (rule, new IndexSweep(rule));
+        }
+
+        _pending.Value.Rule.Add(copy, document);
+    }
+
+    /// <summary>Removes an entry like <see cref="Remove"/>, but needs no memory for it if it is in the tables.</summary>
+    public bool Sweep(StoreKey key)
+    {
+        if (!records.Reader.TryGet(key, out var entry) || records.SourceOf(entry) is null)
+        {
+            return entry.IsValid && Remove(key);
+        }
+
+        _pending!.Value.Sweep.Count(entry);
+        return true;
+    }
+
+    /// <summary>Puts the sweep in force. Call this before an entry is read or added, and at the end of the command.</summary>
+    public void CompleteSweep()
+    {
+        if (_pending is var (_, sweep))
+        {
+            _pending = null;
+            records.Add(sweep);
+        }
+    }
+
+    /// <summary>Whether this bucket maintains any collection.</summary>
+    public bool HasCopies() => records.Reader.Range(IndexKeys.AllOf(IndexRecord.Copy)).Any();
 
     /// <summary>Returns the copy of a collection; null if there is none, or the name is empty.</summary>
     public CollectionCopy? FindCopy(ReadOnlyMemory<byte> name)
@@ -60,6 +108,7 @@ internal sealed class IndexTable(RecordTable records)
 
     public void Install(ReadOnlyMemory<byte> name, CollectionCopy copy)
     {
+        CompleteSweep();
         Put(IndexKeys.Of(IndexRecord.Copy, name.Span), copy.Encode());
         _copies?.Remove(new StoreKey(NamespaceId.Default, name));
     }
@@ -131,7 +180,11 @@ internal sealed class IndexTable(RecordTable records)
 
         // The arguments may be slices of a much larger message.
         change ??= new DocumentChange(copy, new StoreKey(key.Namespace, key.Bytes.ToArray()), Detach(before), Detach(after));
-        Cache(_changes, change.Key, change);
+        if (change.Gained.Count + change.Lost.Count + change.Kept.Count <= MaxCachedEntries)
+        {
+            Cache(_changes, change.Key, change);
+        }
+
         return change;
     }
 

@@ -17,6 +17,12 @@ internal sealed class WriteCheck(IndexTable table, ClaimTable claims, Revision r
     private readonly List<DocumentChange> _changes = new(1);
     private ImmutableArray<KeyRange> _deleted = [];
 
+    // The documents that lose entries, and the number of those entries.
+    private (int Documents, int Entries) _removed;
+
+    /// <summary>Whether a write is refused if it removes more than <see cref="IndexLimits.MaxRemovedEntries"/>.</summary>
+    public bool LimitsRemovals { get; init; }
+
     /// <summary>Notes a put, or with null a deletion.</summary>
     public void Add(StoreKey key, ReadOnlyMemory<byte>? value)
     {
@@ -35,7 +41,7 @@ internal sealed class WriteCheck(IndexTable table, ClaimTable claims, Revision r
     /// <summary>Returns the refusal of the write, or the claims that it needs; null if it may be applied.</summary>
     public WriteResult? Run(Transaction transaction, bool succeeded, bool isPrepared, KeyLocks locks, WallTime now)
     {
-        if (FindInvalid() is { } invalid)
+        if ((FindInvalid() ?? FindTooLargeRange()) is { } invalid)
         {
             return new WriteResult(WriteStatus.InvalidDocument, revision) { Refusal = invalid };
         }
@@ -64,7 +70,12 @@ internal sealed class WriteCheck(IndexTable table, ClaimTable claims, Revision r
         {
             if (table.Compare(key, table.Find(key), value, isApplied: false) is { } change)
             {
-                _changes.Add(change);
+                if (CountRemovals(change) is { } excess)
+                {
+                    return excess;
+                }
+
+                _changes.Add(change.Lost.Count > 1 ? change.WithExclusiveLosses() : change);
                 (entries, unique) = (entries + change.Gained.Count, unique + change.Gained.Count(static each => each.IsExclusive));
                 if (change.Refusal is not null || entries > IndexLimits.MaxAddedEntries || unique > IndexLimits.MaxGainedValues)
                 {
@@ -79,6 +90,21 @@ internal sealed class WriteCheck(IndexTable table, ClaimTable claims, Revision r
         }
 
         return null;
+    }
+
+    private IndexRefusal? FindTooLargeRange() => !LimitsRemovals || _deleted.IsEmpty || !table.HasCopies() ? null : _deleted
+        .SelectMany(range => table.Reader.Range(range))
+        .Where(record => IndexTable.MayConcern(record.Namespace, record.Key.Span) && !_values.ContainsKey(record.DetachedKey))
+        .Select(record => table.Compare(record.DetachedKey, record.Value, after: null, isApplied: false) is { } change ? CountRemovals(change) : null)
+        .FirstOrDefault(static refusal => refusal is not null);
+
+    private IndexRefusal? CountRemovals(DocumentChange change)
+    {
+        _removed = (_removed.Documents + Math.Sign(change.Lost.Count), _removed.Entries + change.Lost.Count);
+        return LimitsRemovals && _removed is { Documents: > IndexLimits.FewDocuments, Entries: > IndexLimits.MaxRemovedEntries }
+            ? new IndexRefusal(change.Key, "", $"One write may remove {IndexLimits.MaxRemovedEntries} index entries from a bucket. "
+                + "Change fewer documents at a time, or delete them by prefix.")
+            : null;
     }
 
     // A record that merely has the key of a schema is an ordinary one, unless it would replace a schema.

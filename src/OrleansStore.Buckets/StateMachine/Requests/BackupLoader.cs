@@ -129,6 +129,10 @@ internal sealed class BackupLoader(BucketSettings settings, ChangeJournal journa
         {
             writer.RemoveOne(record, ChangeKind.Delete);
             removed++;
+            if (writer.IsExhausted)
+            {
+                return true;
+            }
         }
 
         return removed == MaxRemovalsPerStep;

@@ -52,7 +52,7 @@ internal sealed class TransactionRunner(
     public WriteResult? CheckDocuments(Transaction transaction, bool succeeded, bool isPrepared, WallTime now)
     {
         var branch = transaction.BranchOf(succeeded);
-        if (!documents.Concern(branch))
+        if (!documents.Concern(branch) && !documents.MayRemoveMany(branch))
         {
             return null;
         }
@@ -93,6 +93,8 @@ internal sealed class TransactionRunner(
 
     bool IEvaluatedBucket.Stays(PackedRecord record) => effects.Stays(record);
 
+    long IEvaluatedBucket.WorkOfRemoval(PackedRecord record) => documents.WorkOfRemoval(record);
+
     bool IEvaluatedBucket.IsLockFree(Operation request) => LockQueue.Of(records.Reader, request.Key).HasCapacityFor(request.Permits);
 
     Expiry IEvaluatedBucket.ExpiryOf(Operation put) => settings.ExpiryOf(put);
@@ -121,7 +123,7 @@ internal sealed class TransactionRunner(
             return new WriteResult(WriteStatus.PreconditionFailed, before) { FailedGuard = 0, Ordered = failures };
         }
 
-        if (documents.Concern(transaction.AllOperations)
+        if ((documents.Concern(transaction.AllOperations) || documents.MayRemoveMany(evaluation.Changes))
             && documents.Check(transaction, succeeded: true, isPrepared: false, journal.Time, evaluation.Changes) is { } refusal)
         {
             return refusal;

@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using OrleansStore.Indexes;
+
 namespace OrleansStore.Service.Routing.Deletions;
 
 /// <summary>Performs a command of a deletion by prefix whose locks are in other buckets than the records.</summary>
@@ -16,6 +19,9 @@ internal sealed class FencedDeletion(
     /// <summary>Selects the records to skip, because deleting them would write them again. If it is null, no record is skipped.</summary>
     public Predicate<StoreRecord>? Stays { get; init; }
 
+    /// <summary>Whether buckets limit the index entries that a write removes, so that a batch must end after a few documents.</summary>
+    public bool LimitsDocuments { get; init; }
+
     /// <summary>Returns the id of a command in one bucket. The lock's bucket takes part in the commands of all buckets, so their ids must differ.</summary>
     public static RequestId IdOf(RequestId command, uint bucket) => RequestId.ForKey($"{command.Key}-{bucket:x}");
 
@@ -23,7 +29,7 @@ internal sealed class FencedDeletion(
     /// <remarks>The ancestor counts the records. A result without operations only means that this bucket has checked a lock for another one.</remarks>
     public static WriteResult? Inherit(OutcomeResult[] outcomes) =>
         outcomes.Select(static outcome => outcome.Result).FirstOrDefault(static result => result is { Operations.IsEmpty: false }) is { } first
-            ? new WriteResult(WriteStatus.Applied, first.Revision) { Steps = [new StepResult { HasMore = first.Operations.Length == BatchSize }] }
+            ? new WriteResult(WriteStatus.Applied, first.Revision) { Steps = [new StepResult { HasMore = MayHaveMore(first.Operations) }] }
             : Array.TrueForAll(outcomes, static outcome => outcome is { Result: not null } or { Status: OutcomeStatus.NeverApplied }) ? null
             : new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
 
@@ -70,10 +76,19 @@ internal sealed class FencedDeletion(
             new StepResult
             {
                 Number = result.Operations.Count(static outcome => outcome == OperationOutcome.Deleted),
-                HasMore = result.Operations.Length == BatchSize,
+                HasMore = MayHaveMore(result.Operations),
             },
         ],
     };
+
+    private static bool MayHaveMore(ImmutableArray<OperationOutcome> batch) => batch.Length >= IndexLimits.FewDocuments;
+
+    private IEnumerable<StoreRecord> Limit(List<StoreRecord> batch)
+    {
+        var documents = 0;
+        return batch.Take(BatchSize).TakeWhile(
+            record => !LimitsDocuments || CollectionName.OfDocument(record.Key).IsEmpty || ++documents <= IndexLimits.FewDocuments);
+    }
 
     private async ValueTask<ScanPage> ReadBatchAsync(StoreKey prefix)
     {
@@ -89,7 +104,7 @@ internal sealed class FencedDeletion(
             batch.AddRange(page.Records.Where(record => Stays?.Invoke(record) != true));
             if (batch.Count >= BatchSize || page.Next is not { } next)
             {
-                return page with { Records = [.. batch.Take(BatchSize)] };
+                return page with { Records = [.. Limit(batch)] };
             }
 
             start = next;

@@ -148,6 +148,7 @@ internal sealed class PrefixDeleter(
             () => SettleAsync(deletion, map, bucket, id))
         {
             Stays = deletion.Request.Namespace == NamespaceId.Files ? record => MarkerRule.Stays(record, routes.Rules.Versions) : null,
+            LimitsDocuments = environment.Client.FeatureFloor >= FeatureLevels.BoundedWork,
         };
         return await fenced.RunAsync(command);
 
