@@ -106,7 +106,7 @@ public sealed class StoreClientOptions : IRetryOptions
     public int MaxAnswerBytes { get; set; } = 32 * 1024 * 1024;
 
     /// <summary>The access token or OpenID token that identifies the caller, of up to 16,384 ASCII characters. Default: none.</summary>
-    /// <remarks>It is sent to every endpoint, so use <c>https</c> addresses beyond loopback. The client then discovers only <c>https</c> addresses.</remarks>
+    /// <remarks>Beyond loopback it needs <c>https</c> addresses, or <see cref="AllowInsecureHttp"/>.</remarks>
     public string? Token { get; set; }
 
     /// <summary>Supplies tokens that expire or rotate, instead of <see cref="Token"/>. Default: none.</summary>
@@ -121,6 +121,9 @@ public sealed class StoreClientOptions : IRetryOptions
     /// <summary>How often a client that is in use calls <see cref="TokenProvider"/> in the background: at least 1 s, or null for never.</summary>
     /// <remarks>The default is null.</remarks>
     public TimeSpan? TokenRefreshInterval { get; set; }
+
+    /// <summary>Whether a token, or a header with a login or a cookie, may go to an <c>http</c> address on another machine. Default false.</summary>
+    public bool AllowInsecureHttp { get; set; }
 
     /// <summary>The authorities that sign the servers' certificates. If it is empty, as by default, the authorities of the system are trusted.</summary>
     public X509Certificate2Collection TrustedAuthorities { get; init; } = [];
@@ -193,8 +196,21 @@ public sealed class StoreClientOptions : IRetryOptions
         return errors;
     }
 
+    /// <summary>Returns an endpoint to which a credential would travel unencrypted without permission; null if there is none.</summary>
+    internal Uri? FindInsecureEndpoint() => !AllowInsecureHttp && (Token is not null || TokenProvider is not null || Headers.Keys.Any(IsCredential))
+        ? Endpoints.FirstOrDefault(static endpoint => endpoint is { IsAbsoluteUri: true, Scheme: "http", IsLoopback: false })
+        : null;
+
+    private static bool IsCredential(string header) =>
+        header.EndsWith("Authorization", StringComparison.OrdinalIgnoreCase) || header.Equals("Cookie", StringComparison.OrdinalIgnoreCase);
+
     private void FindCredentialErrors(List<string> errors)
     {
+        if (FindInsecureEndpoint() is { } insecure)
+        {
+            errors.Add($"The credential would go to {Describe(insecure)} unencrypted; use https, or set {nameof(AllowInsecureHttp)} if the network is safe.");
+        }
+
         TokenSource.Check(errors, Token, TokenProvider, TokenRefreshInterval);
         if ((Token is not null || TokenProvider is not null) && Headers.Keys.Contains("Authorization", StringComparer.OrdinalIgnoreCase))
         {

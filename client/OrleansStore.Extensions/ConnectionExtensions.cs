@@ -31,7 +31,8 @@ public static class ConnectionExtensions
     /// <summary>Registers the store of a connection string as a singleton, unless the services already have an <see cref="IStore"/>.</summary>
     /// <param name="services">The services.</param>
     /// <param name="connectionString">
-    /// <c>Endpoints</c>, and optionally <c>Keyspace</c>, <c>Token</c> or <c>TokenFile</c>, <c>CA</c> and <c>Timeout</c>. At most 32,768 characters.
+    /// <c>Endpoints</c>, and optionally <c>Keyspace</c>, <c>Token</c> or <c>TokenFile</c>, <c>CA</c>, <c>Timeout</c> and <c>AllowInsecureHttp</c>.
+    /// At most 32,768 characters.
     /// </param>
     /// <returns>The options of the client, which are validated when the host starts.</returns>
     /// <exception cref="ArgumentException">The connection string is invalid.</exception>

@@ -20,6 +20,9 @@ internal sealed class ConnectionSecurity
     /// <summary>The token, or null for none.</summary>
     public UserToken? Token { get; init; }
 
+    /// <inheritdoc cref="StoreClientOptions.AllowInsecureHttp"/>
+    public bool AllowsInsecureHttp { get; init; }
+
     /// <summary>The authorities to trust instead of those of the system; empty for those of the system.</summary>
     public X509Certificate2Collection Authorities { get; init; } = [];
 
@@ -44,6 +47,7 @@ internal sealed class ConnectionSecurity
             options.Headers[name] = value;
         }
 
+        options.AllowInsecureHttp = AllowsInsecureHttp;
         options.TokenProvider = Token?.CreateProvider();
         options.TokenRefreshInterval = TimeSpan.FromSeconds(5);
         options.TrustedAuthorities.AddRange(Authorities);

@@ -16,7 +16,6 @@ internal sealed class CommandRunner(CliHost host, GlobalOptions globals)
         try
         {
             var endpoints = globals.ResolveEndpoints(arguments, host);
-            var usesTls = endpoints.Any(static endpoint => endpoint.Scheme == Uri.UriSchemeHttps);
             session = new CliSession(
                 host,
                 endpoints,
@@ -26,7 +25,7 @@ internal sealed class CommandRunner(CliHost host, GlobalOptions globals)
             {
                 TypedEndpoints = arguments.GetValue(globals.Endpoints),
                 Keyspace = arguments.GetValue(globals.Keyspace) ?? (host.Variable(GlobalOptions.KeyspaceVariable) is { Length: > 0 } set ? set : null),
-                Security = connects ? globals.Security.Read(arguments, host, usesTls) : ConnectionSecurity.None,
+                Security = connects ? globals.Security.Read(arguments, host, endpoints) : ConnectionSecurity.None,
                 PageTimeout = arguments.GetValue(globals.Timeout) ?? GlobalOptions.DefaultPageTimeout,
                 BulkTimeout = arguments.GetValue(globals.Timeout) ?? CallOptions.MaxTimeout,
             };

@@ -69,7 +69,7 @@ internal sealed class GlobalOptions
         string Complete(string address) => WithScheme(address, Security.IsUsed(arguments, host));
     }
 
-    // Users often paste host:port, which would otherwise be parsed as a scheme and a path. A credential leaves the machine unencrypted only after http://.
+    // Users often paste host:port, which would otherwise be parsed as a scheme and a path. A credential for another machine needs https.
     private static string WithScheme(string address, bool hasCredential) =>
         !address.Contains("://", StringComparison.Ordinal) && address.LastIndexOf(':') is > 0 and var colon
             && ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _)

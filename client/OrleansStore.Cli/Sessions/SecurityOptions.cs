@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using OrleansStore.Cli.Endpoints;
 using OrleansStore.Cli.Options;
+using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Sessions;
 
@@ -16,6 +17,7 @@ internal sealed class SecurityOptions
     public const string CertificateVariable = "OSTORE_CERT";
     public const string KeyVariable = "OSTORE_KEY";
     public const string UserVariable = "OSTORE_USER";
+    public const string InsecureVariable = "OSTORE_INSECURE_HTTP";
 
     private const string Authorization = "Authorization";
     private const string Ed25519 = "1.3.101.112";
@@ -42,20 +44,24 @@ internal sealed class SecurityOptions
     private readonly Option<string?> _user = NewOption.Text(
         "--user", "NAME:PASSWORD", $"The login for a proxy in front of the store. Default: {UserVariable}, which keeps the password out of the process list.");
 
-    public IEnumerable<Option> All => [_token, _tokenFile, _authorities, _certificate, _key, _headers, _user];
+    private readonly Option<bool> _insecure = NewOption.Flag(
+        "--insecure-http", $"Send a token or a login to an http:// address on another machine. Default: only if {InsecureVariable} is 1.");
+
+    public IEnumerable<Option> All => [_token, _tokenFile, _authorities, _certificate, _key, _headers, _user, _insecure];
 
     /// <summary>Whether any option or variable gives a credential, a header that may be one, or an authority.</summary>
-    public bool IsUsed(ParseResult arguments, CliHost host) => All.Any(option => arguments.Has(option))
+    public bool IsUsed(ParseResult arguments, CliHost host) => All.Any(option => option != _insecure && arguments.Has(option))
         || Array.Exists([TokenVariable, TokenFileVariable, UserVariable, AuthorityVariable, CertificateVariable], name => FromVariable(host, name) is not null);
 
     /// <summary>Reads the options and the files that they name.</summary>
     /// <param name="arguments">The command line.</param>
     /// <param name="host">The environment.</param>
-    /// <param name="usesTls">Whether any endpoint begins with https. If none does, the variables for certificates are ignored.</param>
+    /// <param name="endpoints">The endpoints. If none begins with https, the variables for certificates are ignored.</param>
     /// <exception cref="UsageException">The options conflict, or a value or file is invalid.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public ConnectionSecurity Read(ParseResult arguments, CliHost host, bool usesTls)
+    public ConnectionSecurity Read(ParseResult arguments, CliHost host, IReadOnlyList<Uri> endpoints)
     {
+        var usesTls = endpoints.Any(static endpoint => endpoint.Scheme == Uri.UriSchemeHttps);
         var (headers, variables) = (ReadHeaders(arguments), new Dictionary<string, string?>());
         var token = ReadAuthorization(arguments, host, headers);
         if (token is not null)
@@ -74,11 +80,23 @@ internal sealed class SecurityOptions
         {
             Headers = headers,
             Token = token,
+            AllowsInsecureHttp = arguments.GetValue(_insecure) || host.Variable(InsecureVariable) is "1" or "true",
             Authorities = Find(_authorities, AuthorityVariable) is { } authorities ? ReadAuthorities(authorities, variables) : [],
             Chain = certificate is null ? [] : ReadChain(certificate, key, variables, $"--key or {KeyVariable}"),
             Variables = variables,
         };
         arguments.Refuse("because no endpoint begins with https://", usesTls ? [] : [_authorities, _certificate]);
+        if (security.Apply(new StoreClientOptions { Endpoints = [.. endpoints] }).FindInsecureEndpoint() is { } insecure)
+        {
+            throw new UsageException(
+                $"The credential would go to {insecure.Authority} unencrypted. Write https://, or pass {_insecure.Name} if the network is safe.");
+        }
+
+        if (arguments.GetValue(_insecure))
+        {
+            variables[InsecureVariable] = "1";
+        }
+
         security.Renewal = FollowFiles(security);
         return security;
 

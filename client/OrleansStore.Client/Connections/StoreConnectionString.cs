@@ -14,7 +14,7 @@ internal sealed class StoreConnectionString
 
     private const int MaxLength = 32 * 1024;
 
-    private static readonly string[] Names = ["Endpoints", "Keyspace", "Token", "TokenFile", "CA", "Timeout"];
+    private static readonly string[] Names = ["Endpoints", "Keyspace", "Token", "TokenFile", "CA", "Timeout", "AllowInsecureHttp"];
 
     private readonly DbConnectionStringBuilder _settings = [];
 
@@ -61,7 +61,7 @@ internal sealed class StoreConnectionString
         + $"ConnectionStrings__{name}=http://127.0.0.1:5101.");
 
     /// <summary>Copies the settings to the options of a client, and loads the authorities.</summary>
-    /// <exception cref="ArgumentException">The timeout or the file of authorities is invalid.</exception>
+    /// <exception cref="ArgumentException">A setting or the file of authorities is invalid.</exception>
     public StoreClientOptions Apply(StoreClientOptions options)
     {
         foreach (var endpoint in Endpoints)
@@ -79,6 +79,11 @@ internal sealed class StoreConnectionString
         if (this["CA"] is { } authorities)
         {
             options.TrustedAuthorities.AddRange(LoadAuthorities(authorities));
+        }
+
+        if (this["AllowInsecureHttp"] is { } allows)
+        {
+            options.AllowInsecureHttp = bool.TryParse(allows, out var isAllowed) ? isAllowed : throw Invalid("AllowInsecureHttp must be true or false.");
         }
 
         options.Timeout = this["Timeout"] is { } seconds ? ParseTimeout(seconds) : options.Timeout;

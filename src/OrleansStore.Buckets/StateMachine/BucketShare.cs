@@ -31,8 +31,8 @@ internal readonly record struct BucketShare(int SlotBits, int Splits)
     /// <summary>The factor of the history. Count only the splits that have left it, or watches would end that 64 buckets can resume.</summary>
     public int HistoryFactor => Slots;
 
-    /// <summary>The factor of the log that a witness keeps. Count only the doublings that every voter has completed.</summary>
-    public int WitnessLogFactor => Slots;
+    /// <summary>The factor of the log that a replica keeps while it waits for its records. Count only the doublings that every voter has completed.</summary>
+    public int LogOnlyFactor => Slots;
 
     /// <summary>The factor of the bytes that a leader has in flight to a follower, and of those that it accepts before they commit.</summary>
     public int WindowFactor => Math.Min(Slots, MaxWindowFactor);

@@ -79,8 +79,13 @@ public static class PostgresConnectionText
         if (settings.Host is not null && !HostsOf(settings).All(static host => host.IsLocal) && !Sets(text, "SSL Mode")
             && settings.GssEncryptionMode != GssEncryptionMode.Require)
         {
-            // By default, Npgsql sends the login and the data in plaintext if the server offers no TLS.
-            settings.SslMode = SslMode.Require;
+            // By default, Npgsql sends the login and the data to any server that answers, even in plaintext.
+            settings.SslMode = SslMode.VerifyFull;
+        }
+        else if (settings is { SslMode: SslMode.Require, RootCertificate.Length: > 0 })
+        {
+            // Unlike libpq, Npgsql would ignore the authority.
+            settings.SslMode = SslMode.VerifyCA;
         }
 
         if (settings.Host?.Contains(',', StringComparison.Ordinal) != true)
@@ -169,7 +174,7 @@ public static class PostgresConnectionText
         || $"{settings.Host} {settings.Database} {settings.Username}".Contains("password=", StringComparison.OrdinalIgnoreCase);
 
     private static string ExpectedForm(string text) => text.Contains("://", StringComparison.Ordinal)
-        ? "a URL must have the form postgresql://USER:PASSWORD@HOST:PORT/DATABASE?sslmode=require, with known parameters and with special characters "
+        ? "a URL must have the form postgresql://USER:PASSWORD@HOST:PORT/DATABASE?sslmode=verify-full, with known parameters and with special characters "
             + "percent-encoded, such as %40 for @ and %2F for /"
         : "it must have the form Host=…;Port=…;Database=…;Username=…;Password=…, with the keywords of Npgsql, or be a postgresql:// URL";
 }

@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Replicas;
-using OrleansStore.Buckets.Replicas.Log;
 using OrleansStore.Buckets.StateMachine;
 using static OrleansStore.Buckets.Tests.Replicas.ReplicaGroup;
 
@@ -55,13 +54,12 @@ public sealed class WitnessLogTests
     }
 
     [Theory]
-    [InlineData(false, RetainedLog.MaxWitnessBytes)]
-    [InlineData(true, RetainedLog.MinWitnessBytes)]
-    public void StoredLog_StaysAtItsLimit_AndIsReleasedWhenTheVoterHasCaughtUp(bool isSpaceShort, long limit)
+    [InlineData(false), InlineData(true)]
+    public void StoredLog_IsKeptWhole_UntilTheVoterHasCaughtUp(bool isSpaceShort)
     {
         Witness.IsSpaceShort = isSpaceShort;
         Write(100);
-        Assert.InRange(StoredBytes, limit - ValueBytes, limit + ValueBytes);
+        Assert.InRange(StoredBytes, 100 * ValueBytes, 101 * ValueBytes);
 
         _group[2].IsCut = false;
         _group.Tick(50);
@@ -71,14 +69,6 @@ public sealed class WitnessLogTests
         _group.Tick(5);
 
         Assert.InRange(StoredBytes, 0, ValueBytes - 1);
-    }
-
-    [Fact]
-    public void OldestEntries_AreDropped_OnlyWhenTheLaterOnesReachTheLimit()
-    {
-        Write(100);
-
-        Assert.InRange(StoredBytes, RetainedLog.MaxWitnessBytes, RetainedLog.MaxWitnessBytes + ValueBytes);
     }
 
     private void Write(int count)

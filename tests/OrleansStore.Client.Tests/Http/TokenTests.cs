@@ -279,6 +279,21 @@ public sealed class TokenTests
         Assert.DoesNotContain("secret", error, StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("token"), InlineData("provider"), InlineData("authorization"), InlineData("Cookie")]
+    public void Options_RefuseACredential_ForPlainHttpToAnotherMachine(string kind)
+    {
+        var options = StoreClientOptions.For("https://dc1.example", "http://localhost:5101", "http://[::1]:5101");
+        options.Token = kind == "token" ? "secret" : null;
+        options.TokenProvider = kind == "provider" ? static _ => new("secret") : null;
+        options.Headers[kind] = "secret";
+        Assert.Empty(options.FindErrors());
+
+        options.Endpoints.Add(new Uri("http://dc2.example"));
+        Assert.Contains("http://dc2.example unencrypted", Assert.Single(options.FindErrors()), StringComparison.Ordinal);
+
+        Assert.Empty(new Connections.StoreConnectionString("http://dc3.example;AllowInsecureHttp=true").Apply(options).FindErrors());
+    }
+
     [Fact]
     public void Options_RefuseConflictingCredentials()
     {

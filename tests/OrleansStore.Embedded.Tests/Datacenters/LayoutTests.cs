@@ -54,26 +54,39 @@ public sealed class LayoutTests(ITestOutputHelper output)
         AssertFilled(store, 2, ReadConsistency.Linearizable);
     }
 
-    [Fact]
-    public void Witness_PastItsBound_StopsTheBucketAndLosesNothing()
+    [Theory, InlineData(true), InlineData(false)]
+    public void Witness_KeepsEveryWrite_UntilItsDiskIsFull_AndThenPutsAreRefused(bool losesLeader)
     {
         using var store = Create(Witnessed);
+        var disk = store.DiskOf(3);
+        store.Stop(3);
+        disk.CapacityBytes = 96 << 20;
+        store.Start(3);
+        store.AwaitReady();
         store.Kill(2, CrashLoss.All);
-        for (var round = 0; round < 5; round++)
+        var (before, value) = (disk.UsedBytes, new string('x', 3 * ValueBytes));
+
+        var stored = Enumerable.Range(0, 400).First(number => Put($"k{number}") != WriteStatus.Applied);
+
+        Assert.Equal((true, WriteStatus.DiskFull), (stored * value.Length > 20 << 20, Put("refused")));
+        if (losesLeader)
         {
-            Fill(store);
+            store.Kill(1, CrashLoss.All);
         }
 
-        store.Kill(1, CrashLoss.All);
         store.Start(2);
-        store.World.RunFor(TimeSpan.FromSeconds(10));
-        Assert.Equal(WriteStatus.Unavailable, Commit(store, 2, Orders, Transaction.Of(PutOf("a", "1"))).Status);
-        Write(store, 2, "default", "a", "1");
-        Assert.Null(store[2].Store.NotReadyReason);
+        store.World.RunUntil(() => store.Find(2) is { Store.NotReadyReason: null }, TimeSpan.FromMinutes(1));
+        store.World.RunFor(TimeSpan.FromSeconds(20));
+        Assert.All(Enumerable.Range(0, stored), number => Assert.Equal(value.Length, Read(store, 2, Orders, $"k{number}")?.Length));
+        if (losesLeader)
+        {
+            store.Start(1);
+        }
 
-        store.Start(1);
-        store.AwaitReady();
-        AssertFilled(store, 2, ReadConsistency.Linearizable);
+        store.World.RunUntil(() => disk.UsedBytes < before + (stored * value.Length / 2), TimeSpan.FromMinutes(5));
+        Write(store, 2, Orders, "again", value);
+
+        WriteStatus Put(string key) => Commit(store, 1, Orders, Transaction.Of(PutOf(key, value))).Status;
     }
 
     [Theory]

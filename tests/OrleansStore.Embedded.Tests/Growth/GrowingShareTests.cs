@@ -16,7 +16,7 @@ public sealed class GrowingShareTests
     private const int ValueBytes = 200_000;
 
     [Theory, InlineData(1), InlineData(2)]
-    public void Witness_KeepsAsMuchAsFor64Buckets(int inUse)
+    public void Witness_KeepsEveryWrite(int inUse)
     {
         using var store = new VirtualCluster(new() { BucketCount = 1 });
         Put(store, 1, new KeyspaceWish(Orders) { Policy = new() { Synchronous = ["dc1", "dc2"], Witness = "dc3" } });

@@ -45,12 +45,16 @@ public sealed class ConnectionTextTests
     }
 
     [Theory]
-    [InlineData("Host=db", SslMode.Require)]
-    [InlineData("Host=127.0.0.1,192.0.2.1:5433", SslMode.Require)]
+    [InlineData("Host=db", SslMode.VerifyFull)]
+    [InlineData("postgresql://db/d?sslrootcert=/ca.pem", SslMode.VerifyFull)]
+    [InlineData("Host=db;Root Certificate=/ca.pem", SslMode.VerifyFull)]
+    [InlineData("Host=db;Root Certificate=/ca.pem;SSL Mode=Require", SslMode.VerifyCA)]
+    [InlineData("Host=db;SSL Mode=Require", SslMode.Require)]
+    [InlineData("Host=127.0.0.1,192.0.2.1:5433", SslMode.VerifyFull)]
     [InlineData("Host=db;SSL Mode=Prefer", SslMode.Prefer)]
     [InlineData("Host=db;sslmode=disable", SslMode.Disable)]
     [InlineData("Host=localhost,[::1]:5433,/run/postgresql", SslMode.Prefer)]
-    public void OtherMachine_NeedsTls_UnlessTheTextNamesAMode(string text, SslMode mode) => Assert.Equal(mode, PostgresConnectionText.Parse(text).SslMode);
+    public void OtherMachine_IsVerified_UnlessTheTextNamesAMode(string text, SslMode mode) => Assert.Equal(mode, PostgresConnectionText.Parse(text).SslMode);
 
     [Theory]
     [InlineData("u@:6000/d?host=/sockets", "", "/sockets:6000", SslMode.Prefer)]

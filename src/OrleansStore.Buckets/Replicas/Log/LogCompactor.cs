@@ -151,7 +151,7 @@ internal sealed class LogCompactor(
     /// <summary>Returns the last entry that a witness may drop after a snapshot, if it keeps its log in memory.</summary>
     private LogIndex FindWitnessCompactionPoint(LogIndex covered)
     {
-        var capacity = retained.WitnessBytes(isShort: conditions.IsMemoryShort || conditions.IsSpaceShort);
+        var capacity = retained.LogOnlyBytes(isShort: conditions.IsMemoryShort || conditions.IsSpaceShort);
         var entries = core.Entries(core.FirstIndex, covered).Span;
         var dropped = entries.Length;
         while (dropped > 0 && entries[dropped - 1].Index > applied.State.Stateless.Held && (capacity -= entries[dropped - 1].SizeBytes) >= 0)

@@ -16,11 +16,11 @@ namespace OrleansStore.Buckets.Replicas.Log;
 internal sealed class RetainedLog(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, WriteQueue writes, BucketReplicaOptions options, LogIndex snapshot)
 {
-    /// <summary>The log that a witness retains for each slot, for a voter that lags or is absent. Only the other voters hold older entries.</summary>
-    public const long MaxWitnessBytes = 16 * 1024 * 1024;
+    /// <summary>The log that a replica retains for each slot while it waits for its records. A witness has no such limit.</summary>
+    private const long MaxLogOnlyBytes = 16 * 1024 * 1024;
 
     /// <summary>The same limit when space is short.</summary>
-    public const long MinWitnessBytes = 1024 * 1024;
+    private const long MinLogOnlyBytes = 1024 * 1024;
 
     // A small bucket retains this many snapshot intervals. A large one retains its own size, because a snapshot is cheaper for a larger lag.
     private const int MinIntervals = 4;
@@ -46,8 +46,10 @@ internal sealed class RetainedLog(
     /// <inheritdoc cref="RaftCore.StoredAppends"/>
     public StoredAppendSender Reads => core.StoredAppends;
 
-    /// <summary>Returns the most log that a witness of this bucket retains.</summary>
-    public long WitnessBytes(bool isShort) => (isShort ? MinWitnessBytes : MaxWitnessBytes) * conditions.Share.WitnessLogFactor;
+    /// <summary>Returns the most log that a log-only replica retains for a voter that lacks it.</summary>
+    /// <remarks>A witness keeps all, because it may have one of only two copies. Once its disk is nearly exhausted, the leader refuses puts.</remarks>
+    public long LogOnlyBytes(bool isShort) =>
+        applied.IsWitness ? long.MaxValue : (isShort ? MinLogOnlyBytes : MaxLogOnlyBytes) * conditions.Share.LogOnlyFactor;
 
     /// <summary>Takes over the stored entries that were not loaded. Call this before the first input.</summary>
     /// <param name="start">The entry before the first stored one.</param>
@@ -115,8 +117,8 @@ internal sealed class RetainedLog(
             // Unless another replica leads, these entries may be the last copy of committed writes, and the log does not grow. After a restart, the oldest
             // stretch is the whole stored log, so it goes only when the later ones reach the limit.
             return oldest.Last.Index <= applied.State.Stateless.Held ? 0
-                : core.Leader == ReplicaId.None || core.Leader == core.Id ? long.MaxValue
-                : conditions.IsSpaceShort ? WitnessBytes(isShort: true) : WitnessBytes(isShort: false) + oldest.Bytes;
+                : applied.IsWitness || core.Leader == ReplicaId.None || core.Leader == core.Id ? long.MaxValue
+                : conditions.IsSpaceShort ? LogOnlyBytes(isShort: true) : LogOnlyBytes(isShort: false) + oldest.Bytes;
         }
 
         var worthwhile = oldest.Last.Index > needed ? Math.Max(MinIntervals * options.MinSnapshotLogBytes, applied.State.RecordBytes) : 0;
