@@ -57,6 +57,7 @@ internal static class RareStates
         .. Enum.GetValues<DatacenterChangeKind>().Select(kind => $"datacenter {kind}"),
         "silo added under faults", "silo absent", "silo Lost refused", "silo Remove refused", "silo at a new address", "empty folder admitted",
         "former folder put back", "approval compared with the disks", "doubling cancelled", "keyspace restored into the running store",
+        "keyspace restored in place", "restore in place interrupted",
         "wipe while buckets move or split", "table missing", "table damaged", "damaged table replaced", "disk full for good",
         "large values ended together", "list of several pages", "fault aimed at a change", "damage at rest",
 

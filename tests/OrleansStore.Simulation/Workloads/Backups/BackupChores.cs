@@ -27,6 +27,9 @@ internal sealed class BackupChores(SimCluster cluster)
     /// <summary>The keyspaces into which <see cref="SimBackups.Credits"/> was restored, each with its backup.</summary>
     public List<(string Keyspace, BackupId Id)> Restored { get; } = [];
 
+    /// <summary>Whether the operator has ever tried to give up restores.</summary>
+    public bool HasAborted { get; private set; }
+
     public async Task BackUpAsync()
     {
         var begunAt = cluster.World.Time;
@@ -52,19 +55,46 @@ internal sealed class BackupChores(SimCluster cluster)
             ( < 6, { } backup) when _restores < 2 => RestoreAsync(backup),
             ( < 7, _) => PerformAsync(new RescueRequest(null, id, isDryRun: false)),
             (7, _) => PerformAsync(new PruneBackupsRequest(null, Keep, isDryRun: false)),
-            (8, _) => PerformAsync(new AbortRestoresRequest()),
+            (8, _) => AbortAsync(),
             _ => cluster.Console.IssueAsync(new SetScheduleRequest(Target, random.Next(2) == 0 ? new BackupSchedule(TimeSpan.FromDays(1), Keep) : null)),
         };
     }
 
     /// <summary>Ends the restores whose silos have died.</summary>
-    public async Task AbortRestoresAsync()
+    /// <param name="resumeAsync">Repeats those that cannot be given up.</param>
+    public async Task AbortRestoresAsync(Func<Task> resumeAsync)
     {
         while (!cluster.Placement.Topology.Restores.IsEmpty)
         {
-            await PerformAsync(new AbortRestoresRequest());
+            await AbortAsync();
+            await resumeAsync();
             await cluster.World.Delay(TimeSpan.FromSeconds(1));
         }
+    }
+
+    /// <returns>The operation as it has ended; null if it was refused, or its silo has died.</returns>
+    public async Task<OperationStatus?> PerformAsync(StoreRequest<OperationStatus> request, bool cancels = false)
+    {
+        var through = cluster.Any();
+        var reply = await cluster.Console.IssueAsync(request, through: through);
+        if (reply.IsDone && cancels)
+        {
+            await cluster.World.Delay(cluster.World.Milliseconds(500));
+            reply = await cluster.Console.IssueAsync(new CancelOperationRequest(reply.Result.Id), through: through);
+        }
+
+        while (reply is { IsDone: true, Result.Ended: null })
+        {
+            reply = await cluster.Console.IssueAsync(new GetOperationRequest(reply.Result.Id, TimeSpan.FromSeconds(5)), through: through);
+        }
+
+        return reply.IsDone ? reply.Result : null;
+    }
+
+    private Task<OperationStatus?> AbortAsync()
+    {
+        HasAborted = true;
+        return PerformAsync(new AbortRestoresRequest());
     }
 
     private async Task VerifyAsync(BackupId id)
@@ -90,24 +120,5 @@ internal sealed class BackupChores(SimCluster cluster)
             Restored.Add((name, id));
             cluster.Reached("keyspace restored into the running store");
         }
-    }
-
-    /// <returns>The operation as it has ended; null if it was refused, or its silo has died.</returns>
-    private async Task<OperationStatus?> PerformAsync(StoreRequest<OperationStatus> request, bool cancels = false)
-    {
-        var through = cluster.Any();
-        var reply = await cluster.Console.IssueAsync(request, through: through);
-        if (reply.IsDone && cancels)
-        {
-            await cluster.World.Delay(cluster.World.Milliseconds(500));
-            reply = await cluster.Console.IssueAsync(new CancelOperationRequest(reply.Result.Id), through: through);
-        }
-
-        while (reply is { IsDone: true, Result.Ended: null })
-        {
-            reply = await cluster.Console.IssueAsync(new GetOperationRequest(reply.Result.Id, TimeSpan.FromSeconds(5)), through: through);
-        }
-
-        return reply.IsDone ? reply.Result : null;
     }
 }

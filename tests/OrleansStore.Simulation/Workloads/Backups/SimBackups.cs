@@ -33,6 +33,8 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
     private int _temporaryKeyspaces;
     private string? _temporary;
 
+    private InPlaceRestores InPlace => field ??= new(Cluster, _chores);
+
     public override ClusterSettings Configure(ClusterSettings settings) => settings with
     {
         Backup = new BackupOptions
@@ -50,6 +52,7 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
         _target.Before = (action, _) => action == "write" ? World.Delay(World.Milliseconds(40)) : Task.CompletedTask;
         Cluster.Machines.PutKeyspace(new KeyspaceWish(Debits) { Buckets = 2 });
         Cluster.Machines.PutKeyspace(new KeyspaceWish(Credits) { Buckets = Cluster.Grows ? null : 2 });
+        InPlace.Prepare();
     }
 
     public override void Finish()
@@ -68,6 +71,7 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
         }
 
         _target.Before = null;
+        InPlace.CheckRecords();
         foreach (var (begunAt, id) in _chores.Taken)
         {
             var backup = Restore(id);
@@ -87,9 +91,9 @@ internal sealed class SimBackups(SimCluster cluster) : SimUser(cluster)
         await Task.WhenAll(
         [
             RepeatAsync(2_000, _chores.BackUpAsync), RepeatAsync(2_000, _chores.IssueAnyAsync), RepeatAsync(6_000, ChangeKeyspacesAsync),
-            RepeatAsync(3_000, new LayerCheck(Cluster).CompareAsync), .. writers,
+            RepeatAsync(3_000, new LayerCheck(Cluster).CompareAsync), RepeatAsync(4_000, InPlace.RestoreAsync), .. writers,
         ]);
-        await _chores.AbortRestoresAsync();
+        await _chores.AbortRestoresAsync(InPlace.ResumeAsync);
     }
 
     private static Dictionary<string, string> ReadAll(VirtualCluster store, string keyspace) =>
