@@ -13,7 +13,8 @@ internal sealed class SiloStorage
     public IReplicaStorage? Current { get; private set; }
 
     /// <summary>The storage of a silo that was started.</summary>
-    public IReplicaStorage Opened => Current ?? throw new InvalidOperationException("The silo was not started.");
+    /// <exception cref="StoreException">The silo is still starting. Its fronts already accept requests then.</exception>
+    public IReplicaStorage Opened => Current ?? throw new StoreException(ErrorCode.Unavailable, "The silo is still starting. Try again.", isTransient: true);
 
     public bool IsOpen => Current is not null;
 
