@@ -448,6 +448,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'orleansstore_datacenter_ready{datacenter="dc1"}', values: 1x1600}
+      - {series: 'orleansstore_backup_failing{datacenter="dc1",target="main"}', values: _x1500 0x100}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupTargetMissing, eval_time: 23h}
+      - alertname: OrleansStoreBackupTargetMissing
+        eval_time: 24h30m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "The store has no backups, because no server has a backup target."
+              runbook: infra/docs/operate/runbook.md#orleansstorebackuptargetmissing
+      - {alertname: OrleansStoreBackupTargetMissing, eval_time: 26h}
+
+  - interval: 1m
+    input_series:
       - {series: 'orleansstore_backup_failing{datacenter="dc1",target="main"}', values: 0x9 1x30}
     alert_rule_test:
       - {alertname: OrleansStoreBackupFailing, eval_time: 20m}

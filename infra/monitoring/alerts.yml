@@ -334,6 +334,14 @@ groups:
           summary: "The store has no backup schedule, and no backup from the last two days."
           runbook: infra/docs/operate/runbook.md#orleansstorebackupmissing
 
+      - alert: OrleansStoreBackupTargetMissing
+        expr: count(orleansstore_datacenter_ready) unless count(orleansstore_backup_failing)
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "The store has no backups, because no server has a backup target."
+          runbook: infra/docs/operate/runbook.md#orleansstorebackuptargetmissing
+
       - alert: OrleansStoreBackupFailing
         expr: orleansstore_backup_failing > 0
         for: 15m

@@ -34,7 +34,7 @@ internal sealed class DatacenterBackups : IAsyncDisposable
         var runner = new BackupRunner(router, silo, environment.Random, datacenter.Backup.FixedHold);
         router.Environment.Backups = Service = new BackupService(options, new BackupEnvironment(
             router.Service, runner.RunAsync, environment.Time, environment.Random, environment.TurnScheduler, environment.Logger, _work, maxResumedObjects,
-            () => router.Map.Topology))
+            () => router.Map.Topology, runner.HasDataAsync))
         {
             Exports = new ExportTable(runner, environment.Time, environment.Random),
             Memory = environment.PlanMemory(datacenter.Buckets.MemoryLimitBytes),

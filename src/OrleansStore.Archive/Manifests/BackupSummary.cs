@@ -40,6 +40,9 @@ internal sealed record BackupSummary
     /// <summary>The keyspaces that were left out on request; null for none.</summary>
     public IReadOnlyList<string>? Excluded { get; init; }
 
+    /// <summary>True if the default schedule took the backup; otherwise null.</summary>
+    public bool? IsAutomatic { get; init; }
+
     /// <summary>True if the store had access control on; otherwise null, as in all backups of release 0.8 and earlier.</summary>
     public bool? EnforcesRights { get; init; }
 

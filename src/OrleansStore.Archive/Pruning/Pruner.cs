@@ -23,6 +23,9 @@ internal sealed class Pruner(StoreFolder folder, LockedStep locked)
     /// <summary>Whether the operator has confirmed that the gaps between the backups are real.</summary>
     public bool TrustsClock { get; init; }
 
+    /// <summary>Whether only the backups of the default schedule expire.</summary>
+    public bool OnlyAutomatic { get; init; }
+
     /// <summary>Returns whether the restore that wrote a pin may still be running.</summary>
     public Func<BackupId, CancellationToken, Task<bool>> IsPinHeldAsync { get; init; } = static (_, _) => Task.FromResult(true);
 
@@ -49,6 +52,7 @@ internal sealed class Pruner(StoreFolder folder, LockedStep locked)
                 .Except(lacking.SelectMany(each => retention.Select(regular, each, now).Concat(regular.Except(each).TakeLast(1)))),
         ];
 
+        doomed.RemoveAll(id => OnlyAutomatic && listing.Summaries.GetValueOrDefault(id)?.IsAutomatic != true);
         var doubt = TrustsClock ? null : TimeGaps.Spare(doomed, regular, lacking, retention, Every, now);
         return (isDryRun ? new PruneResult(doomed, Objects: 0, Notes: []) : await DeleteAsync(listing, doomed, cancellationToken)) with { Doubt = doubt };
     }

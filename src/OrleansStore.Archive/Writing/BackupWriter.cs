@@ -385,6 +385,7 @@ internal sealed class BackupWriter
                 Omissions = attempt.OmissionCount > 0 ? attempt.OmissionCount : null,
                 PartialKeyspaces = attempt.OmissionCount > 0 ? [.. attempt.PartialKeyspaces] : null,
                 Excluded = Excluded.Count > 0 ? Excluded : null,
+                IsAutomatic = Options.IsAutomatic ? true : null,
                 EnforcesRights = EnforcesRights ? true : null,
                 UsesRelativeExpiries = UsesRelativeExpiries ? true : null,
                 ShortHistory = attempt.ShortHistory.Count > 0 ? [.. attempt.ShortHistory] : null,

@@ -37,4 +37,7 @@ internal sealed record RunOptions
 
     /// <summary>The datacenter whose schedule started the run; null for a run on request.</summary>
     public string? Runner { get; init; }
+
+    /// <summary>Whether the default schedule takes the backup, and may therefore prune it.</summary>
+    public bool IsAutomatic { get; init; }
 }

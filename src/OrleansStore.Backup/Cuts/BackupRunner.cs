@@ -58,6 +58,28 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         return (cut, new CutReader(cut, router, silo));
     }
 
+    /// <summary>Returns false if all keyspaces are known to be empty.</summary>
+    public async Task<bool> HasDataAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var keyspace in router.Directory.Names.Order(StringComparer.Ordinal).Select(router.Directory.Find).OfType<KeyspaceRouter>())
+            {
+                if (await keyspace.Statistics.GetUsageAsync(cancellationToken) is not { Records: 0, Files: 0 })
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+        catch (StoreException)
+        {
+            // The backup saves the other keyspaces, and reports this one.
+            return true;
+        }
+    }
+
     public static BackupKeyspace Describe(Topology topology, KeyspaceStatus keyspace, int buckets) =>
         new(keyspace.Id.Value, keyspace.Name, buckets)
         {

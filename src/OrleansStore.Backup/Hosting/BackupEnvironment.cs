@@ -16,6 +16,7 @@ namespace OrleansStore.Backup.Hosting;
 /// <param name="Work">Runs the checks of the schedules.</param>
 /// <param name="MaxResumedObjects">How many objects of failed runs a backup can reuse.</param>
 /// <param name="ReadTopology">Returns the current topology.</param>
+/// <param name="HasDataAsync">Returns whether any keyspace may have a record or a file.</param>
 internal sealed record BackupEnvironment(
     IStoreService Store, Func<BackupWriter, CancellationToken, Task> CopyAsync, TimeProvider Time, IRandomSource Random, TaskScheduler Scheduler,
-    ILogger Logger, WorkGroup Work, int MaxResumedObjects, Func<Topology> ReadTopology);
+    ILogger Logger, WorkGroup Work, int MaxResumedObjects, Func<Topology> ReadTopology, Func<CancellationToken, Task<bool>> HasDataAsync);

@@ -5,6 +5,7 @@ using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Archive.Writing;
 using OrleansStore.Backup.Operations;
+using OrleansStore.Backup.Schedules;
 using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Backup.Hosting;
@@ -45,6 +46,7 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
             Newest = newest,
             HasLockAsync = newest is null ? null : held.IsStillHeldAsync,
             IsFrequent = spec.IsFrequent && held.IsHeld,
+            IsAutomatic = spec.IsAutomatic,
             Runner = spec.Runner,
         };
         var writer = await BackupWriter.StartAsync(folder, id, options, cancellationToken);
@@ -121,15 +123,16 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     }
 
     /// <param name="retention">The backups to keep.</param>
-    /// <param name="every">The interval of the schedule, if there is one.</param>
+    /// <param name="schedule">The schedule, if there is one.</param>
     /// <param name="isDryRun">Whether to report only what would be deleted.</param>
     /// <param name="trustsClock">Whether gaps between the backups count towards their age.</param>
     /// <param name="cancellationToken">Ends the work.</param>
-    public async Task<PruneResult> PruneAsync(Retention retention, TimeSpan? every, bool isDryRun, bool trustsClock, CancellationToken cancellationToken)
+    public async Task<PruneResult> PruneAsync(
+        Retention retention, BackupSchedule? schedule, bool isDryRun, bool trustsClock, CancellationToken cancellationToken)
     {
         operation.Step = "pruning";
         RequireRightClock();
-        var result = await CreatePruner(every, trustsClock).PruneAsync(retention, service.Time.GetUtcNow(), isDryRun, cancellationToken);
+        var result = await CreatePruner(schedule, trustsClock).PruneAsync(retention, service.Time.GetUtcNow(), isDryRun, cancellationToken);
         Report(result, isDryRun);
         return result;
     }
@@ -137,7 +140,7 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     public async Task DeleteAsync(BackupId id, CancellationToken cancellationToken)
     {
         operation.Step = "deleting";
-        Report(await CreatePruner(every: null, trustsClock: false).DeleteAsync(id, cancellationToken), isDryRun: false);
+        Report(await CreatePruner(schedule: null, trustsClock: false).DeleteAsync(id, cancellationToken), isDryRun: false);
     }
 
     private void NoteIfUnreadable(StoreException failure, BackupId backup)
@@ -156,10 +159,11 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
         }
     }
 
-    private Pruner CreatePruner(TimeSpan? every, bool trustsClock) => new(service.ForPruning(found, operation), RunLockedAsync)
+    private Pruner CreatePruner(BackupSchedule? schedule, bool trustsClock) => new(service.ForPruning(found, operation), RunLockedAsync)
     {
         Summaries = _memory.Summaries,
-        Every = every,
+        Every = schedule?.Every,
+        OnlyAutomatic = schedule is { IsDefault: true },
         TrustsClock = trustsClock,
         IsPinHeldAsync = (pin, token) => BackupPin.IsHeldAsync(service, pin, token),
 

@@ -26,6 +26,9 @@ internal sealed record BackupSpec
     /// <inheritdoc cref="Archive.Writing.RunOptions.IsFrequent"/>
     public bool IsFrequent { get; init; }
 
+    /// <inheritdoc cref="Archive.Writing.RunOptions.IsAutomatic"/>
+    public bool IsAutomatic { get; init; }
+
     /// <inheritdoc cref="Archive.Writing.RunOptions.Runner"/>
     public string? Runner { get; init; }
 

@@ -21,6 +21,11 @@ internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
     // The default history of ten minutes reaches back to the previous backup, even if one run fails.
     private static readonly TimeSpan MaxFrequentEvery = TimeSpan.FromMinutes(5);
 
+    /// <summary>The schedule of a target for which none was ever set. It is not stored, and prunes only the backups that it has taken.</summary>
+    public static BackupSchedule Default { get; } = new(TimeSpan.FromDays(1), new Retention(Hours: 24, Days: 7, Weeks: 4)) { IsDefault = true };
+
+    public bool IsDefault { get; private init; }
+
     /// <summary>Whether one datacenter runs it, and checks and prunes the target only hourly.</summary>
     public bool IsFrequent => Every <= MaxFrequentEvery;
 

@@ -14,9 +14,10 @@ internal sealed class ScheduleMetrics : IDisposable
         _tags = [new("datacenter", datacenter), new("target", target)];
         var started = time.GetUtcNow();
         Observe("age", "s", "The age of the newest backup. Without one, the time since the target was first checked.", () => AgeOf(Contents?.Newest));
+        Observe("exists", "{state}", "1 if the target has a backup of this store.", () => Contents is null ? null : Contents.Newest is null ? 0 : 1);
         Observe("restorable_age", "s", "The age of the newest backup that is neither partial nor damaged.", () => AgeOf(Contents?.Restorable?.Id));
         Observe("verified_age", "s", "The age of the newest backup that passed verification, counted likewise.", () => AgeOf(Contents?.NewestVerified));
-        Observe("interval", "s", "The interval of the schedule. It is absent without a schedule.", () => (long?)Contents?.Schedule?.Every.TotalSeconds);
+        Observe("interval", "s", "The interval of the schedule. It is absent if the schedule is off.", () => (long?)Contents?.Schedule?.Every.TotalSeconds);
         Observe("damaged", "{backup}", "Backups that failed verification and still exist.", () => Contents?.Damaged);
         Observe("failing", "{state}", "1 while the target cannot be used, or the last backup failed or is partial.", () => HasFailed ? 1 : 0);
 

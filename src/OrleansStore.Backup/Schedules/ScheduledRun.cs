@@ -58,7 +58,14 @@ internal sealed class ScheduledRun(BackupService service, string target, TargetV
             throw new StoreException(ErrorCode.DiskFull, "The store is too full to grant a lock. The newest rescue in the target has its data. Add space.");
         }
 
-        var spec = new BackupSpec { Excluded = schedule.Excluded, IsFrequent = schedule.IsFrequent, Runner = datacenter, Newest = refreshed?.Newest };
+        var spec = new BackupSpec
+        {
+            Excluded = schedule.Excluded,
+            IsFrequent = schedule.IsFrequent,
+            IsAutomatic = schedule.IsDefault,
+            Runner = datacenter,
+            Newest = refreshed?.Newest,
+        };
         var knowsDamage = service.MemoryOf(target).Finding is not null;
         Taken = await jobs.CreateAsync(held, spec, cancellationToken);
         if (knowsDamage || Taken.Parent is null)

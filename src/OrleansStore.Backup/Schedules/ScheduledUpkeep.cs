@@ -65,7 +65,7 @@ internal sealed partial class ScheduledUpkeep(BackupService service, string targ
             // The backups of other schedules check their predecessors themselves.
             if (verifies || !schedule.IsFrequent || await jobs.CheckAsync(newest, stopping))
             {
-                if (await jobs.PruneAsync(schedule.Keep, schedule.Every, isDryRun: false, trustsClock: false, stopping) is { Doubt: { } doubt })
+                if (await jobs.PruneAsync(schedule.Keep, schedule, isDryRun: false, trustsClock: false, stopping) is { Doubt: { } doubt })
                 {
                     LogPruningWaits(target, doubt);
                 }

@@ -5,7 +5,7 @@ using OrleansStore.Archive.Pruning;
 namespace OrleansStore.Backup.Schedules;
 
 /// <summary>The facts about a store's folder that decide which work is due. Rescues are ignored.</summary>
-/// <param name="Schedule">The schedule, if one is set.</param>
+/// <param name="Schedule">The schedule, which may be the default one; null if it is off.</param>
 /// <param name="HasScheduleObject">Whether a schedule was ever set, even if it is now off.</param>
 /// <param name="Newest">The newest backup.</param>
 /// <param name="NewestVerified">The newest backup that passed verification.</param>
@@ -40,6 +40,7 @@ internal sealed record TargetContents(BackupSchedule? Schedule, bool HasSchedule
     public static async Task<TargetContents> ReadAsync(StoreFolder folder, (BackupSchedule? Schedule, bool IsStored) read, CancellationToken cancellationToken)
     {
         var (schedule, isStored) = read;
+        schedule = isStored ? schedule : BackupSchedule.Default with { Excluded = await BackupSchedule.ReadExcludedAsync(folder, cancellationToken) };
         var all = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
         var backups = all.FindAll(id => !id.IsRescue);
         var verified = backups.Intersect(await folder.ListIdsAsync(Area.Verified, cancellationToken));
@@ -84,7 +85,7 @@ internal sealed record TargetContents(BackupSchedule? Schedule, bool HasSchedule
     public bool IsVerificationDue(DateTimeOffset now) => NewestVerified is not { } verified || (now - verified.Time).Duration() >= VerifyInterval;
 
     /// <summary>Returns the reason why pruning keeps expired backups, or null. It goes by the ids alone, so it takes all backups for intact.</summary>
-    public string? ExplainWaitingPruning(DateTimeOffset now) => Schedule is { Keep: var keep, Every: var every }
+    public string? ExplainWaitingPruning(DateTimeOffset now) => Schedule is { IsDefault: false, Keep: var keep, Every: var every }
         ? TimeGaps.Spare([.. Listed.SkipLast(1).Except(keep.Select(Listed, [], now)).Where(id => id != NewestVerified)], Listed, [[]], keep, every, now)
         : null;
 

@@ -25,6 +25,7 @@ internal sealed partial class TargetScheduler : IDisposable
     private readonly ScheduleMetrics _metrics;
     private readonly TargetView _view;
     private readonly ScheduledUpkeep _upkeep;
+    private readonly DefaultScheduleGate _default;
     private readonly CancellationTokenSource _disposal = new();
     private readonly CancellationToken _disposed;
     private ScheduleState _state;
@@ -47,7 +48,7 @@ internal sealed partial class TargetScheduler : IDisposable
     public TargetScheduler(BackupService service, string target, ScheduleState state, Func<ScheduleState, Task> save)
     {
         (_service, _target, _save, _saved, _logger) = (service, target, save, state, service.Environment.Logger);
-        _disposed = _disposal.Token;
+        (_disposed, _default) = (_disposal.Token, new DefaultScheduleGate(service));
         _metrics = new ScheduleMetrics(service.Store.Datacenter, target, service.Time);
         (_view, _upkeep) = (new TargetView(service.Time), new ScheduledUpkeep(service, target, () => CheckAsync(TimeSpan.Zero)));
         _state = state.RunningSince is not { } since ? state : new ScheduleState(
@@ -111,7 +112,7 @@ internal sealed partial class TargetScheduler : IDisposable
             }
             else
             {
-                Act(contents);
+                Act(contents, mayStart: contents.Schedule is not { IsDefault: true } || await _default.MayStartAsync(contents, timeout.Token));
                 _upkeep.StartIfDue(contents);
             }
         }
@@ -201,9 +202,9 @@ internal sealed partial class TargetScheduler : IDisposable
         }
     }
 
-    private void Act(TargetContents contents)
+    private void Act(TargetContents contents, bool mayStart)
     {
-        _state = _state with { WasScheduled = contents.Schedule is not null };
+        _state = _state with { WasScheduled = contents.Schedule is { IsDefault: false } };
         if (contents.Schedule is null || contents.Newest?.Time > _state.FailedAt)
         {
             // The schedule is off, or another datacenter or an operator has made a backup since the failure.
@@ -212,7 +213,7 @@ internal sealed partial class TargetScheduler : IDisposable
 
         var retryDelay = contents.Schedule is { IsFrequent: true } schedule ? schedule.Every : RetryDelay;
         var isWaiting = _state.FailedAt is { } failed && failed <= Now && Now - failed < retryDelay;
-        if (_running is null && !isWaiting && contents.IsDue(Now, _service.Store.Datacenter))
+        if (_running is null && mayStart && !isWaiting && contents.IsDue(Now, _service.Store.Datacenter))
         {
             var run = new ScheduledRun(_service, _target, _view, contents.IsStandby(_service.Store.Datacenter));
             var operation = _service.Operations.Start("backup", _target, backup: null, run.RunAsync, isScheduled: true).Id;

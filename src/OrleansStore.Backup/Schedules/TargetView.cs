@@ -95,7 +95,8 @@ internal sealed class TargetView(TimeProvider time)
         {
             return await BackupSchedule.ReadAsync(folder, excluded, cancellationToken);
         }
-        catch (StoreException failure) when (failure.InnerException is UnreadableObjectException { IsRefused: true } && _last?.Contents.Schedule is { } known)
+        catch (StoreException failure) when (failure.InnerException is UnreadableObjectException { IsRefused: true } && _last?.Contents.Schedule is { } known
+            && !known.IsDefault)
         {
             await BackupSchedule.WriteAsync(folder, known, cancellationToken);
             return (known, true);

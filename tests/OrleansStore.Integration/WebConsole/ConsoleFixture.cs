@@ -49,6 +49,9 @@ public sealed class ConsoleFixture : IAsyncLifetime, IDisposable
         Assertions.SetDefaultExpectTimeout(ConsoleTab.TimeoutMs);
         _http.BaseAddress = Store.Clients[0].Address;
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", RootToken);
+
+        // The tests decide which backups exist.
+        await ChangeAsync("DELETE", "/v1/backup-schedules/main");
         await using var tab = await OpenLoggedOutAsync("access");
         await tab.LogInAsync(await CreateUserAsync("alice", """{"rights":["admin"]}"""));
         _administrator = tab.Page.Context;
