@@ -12,7 +12,7 @@ public sealed record RestoreOptions
     /// <summary>The name that <see cref="Keyspace"/> gets; null to keep its name.</summary>
     public string? NewName { get; init; }
 
-    /// <summary>Whether existing keyspaces with the same names are deleted. The default keyspace must be empty in any case.</summary>
+    /// <summary>Whether the records and files of existing keyspaces with the same names are deleted for good, including the default one.</summary>
     public bool Replace { get; init; }
 
     /// <summary>Whether credentials are restored, including those that were revoked after the backup. Only an encrypted backup has them.</summary>

@@ -5,7 +5,7 @@ namespace OrleansStore.Contract;
 /// <param name="Target">The name of its target. By default, all targets are searched.</param>
 /// <param name="Keyspace">The only keyspace to restore. By default, all keyspaces, users and roles are restored.</param>
 /// <param name="As">The name that this keyspace gets.</param>
-/// <param name="Replace">Whether existing keyspaces with the same names are deleted. The records of <c>default</c> never are.</param>
+/// <param name="Replace">Whether the records and files of existing keyspaces with the same names are deleted for good, including <c>default</c>.</param>
 /// <param name="WithCredentials">Whether credentials are restored, including those that were revoked after the backup.</param>
 /// <param name="DefaultPlacement">Whether the settings that depend on the datacenters of the original store are left out.</param>
 /// <param name="Prefix">With a keyspace, the prefix of the keys and paths to restore, as plain text.</param>

@@ -22,7 +22,7 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task RestoreOfAPrefix_IntoItsOwnKeyspace_AdvisesWhatWorks()
+    public async Task RestoreOfAPrefix_ThatWouldReplaceItsOwnKeyspace_AdvisesWhatWorks()
     {
         await new Ostore().RunAsync("encryption", "new-key", KeyFile);
         await using var datacenter = await StartAsync("east");
@@ -32,10 +32,9 @@ public sealed class BackupTests : IDisposable
         var id = Assert.Single((await ostore.RunAsync("backup", "create")).Ends(ExitCode.Ok).Lines);
         string[] restore = ["restore", id, "--keyspace", "shop", "--prefix", "orders/"];
 
-        var refused = await ostore.RunAsync(restore);
+        var refused = await ostore.RunAsync([.. restore, "--replace"]);
 
-        Assert.Contains("--keyspace shop --as NAME", refused.Errors);
-        Assert.DoesNotContain("--replace", refused.Errors);
+        Assert.Contains("--as NAME", refused.Errors);
         (await ostore.RunAsync([.. restore, "--as", "before"])).Ends(ExitCode.Ok);
     }
 
@@ -93,7 +92,7 @@ public sealed class BackupTests : IDisposable
         {
             Assert.Contains("--records-only", (await ostore.RunAsync(export)).Ends(ExitCode.Failed).Errors, StringComparison.Ordinal);
             Assert.Empty((await ostore.RunAsync([.. export, "--prefix", "invoices/"])).Ends(ExitCode.Failed).Bytes);
-            Assert.Single((await ostore.RunAsync([.. export, "--records-only"])).Ends(ExitCode.Ok).Lines);
+            Assert.Single((await ostore.RunAsync([.. export, "--records-only"])).Ends(ExitCode.Ok).Records);
             (await ostore.RunAsync([.. export, "--prefix", "orders/"])).Ends(ExitCode.Ok);
         }
     }
@@ -172,7 +171,7 @@ public sealed class BackupTests : IDisposable
         await using var datacenter = await StartAsync("east");
         var ostore = new Ostore(datacenter.Address);
         using var store = Connect(datacenter.Address);
-        Assert.Matches(@"(?m)^main +- +- +none", (await ostore.RunAsync("status")).Output);
+        Assert.Matches(@"(?m)^main +1d +- +none", (await ostore.RunAsync("status")).Output);
         await ostore.RunAsync("put", "a", "right");
         var good = await store.Backups.GetAsync((await ostore.RunAsync("backup", "create")).Lines[0]);
         await ostore.RunAsync("put", "a", "wrong");
@@ -192,7 +191,7 @@ public sealed class BackupTests : IDisposable
         Assert.Contains(good.Id, (await ostore.RunAsync("restore", "--at", "2020-01-01T00:00:00Z")).Ends(ExitCode.NotFound).Errors, StringComparison.Ordinal);
         (await ostore.RunAsync("restore", good.Id, "--at", at)).Ends(ExitCode.Usage);
         (await ostore.RunAsync("restore", "--abort", "--at", at)).Ends(ExitCode.Usage);
-        Assert.Matches($@"(?m)^main +- +\d+[sm] +{bad.Id}", (await ostore.RunAsync("status")).Output);
+        Assert.Matches($@"(?m)^main +1d +\d+[sm] +{bad.Id}", (await ostore.RunAsync("status")).Output);
         Assert.NotNull((await store.Backups.ListPeriodsAsync()).Targets[0].RestorableAge);
     }
 

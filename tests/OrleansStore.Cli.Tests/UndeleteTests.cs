@@ -62,7 +62,7 @@ public sealed class UndeleteTests(StoreFixture own) : IClassFixture<StoreFixture
 
         Assert.Contains("not restored: c/leased: its lease has ended", (await RunAsync("undelete", "c/", "-k", "cache")).Errors);
 
-        Assert.DoesNotContain("expires", Assert.Single((await RunAsync("export", "-k", "cache")).Lines));
+        Assert.DoesNotContain("expires", Assert.Single((await RunAsync("export", "-k", "cache")).Records));
     }
 
     [Fact]

@@ -117,7 +117,7 @@ public sealed class UsageTests
     [InlineData("datacenter add", "--address --weight --region --instead-of --dry-run")]
     [InlineData("datacenter drain", "--dry-run")]
     [InlineData("datacenter", "")]
-    [InlineData("keyspace delete", "--force --destroy-locked-files")]
+    [InlineData("keyspace delete", "--force --destroy-locked-files --yes")]
     [InlineData("lease keep-alive", "--once")]
     [InlineData("schema status", "--postgres --datacenters")]
     public async Task Help_ShowsOnlyTheOptionsOfTheSubcommand(string command, string options)

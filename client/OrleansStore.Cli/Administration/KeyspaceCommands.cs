@@ -34,6 +34,7 @@ internal sealed class KeyspaceCommands : CommandGroup
             + "here (the datacenter that receives this command), or follow-callers (the datacenter that sends most requests).");
 
     private readonly Option<bool> _usage = NewOption.Flag("--usage", "Also show the number and size of records and files. This wakes idle buckets.");
+    private readonly DestructionPrompt _prompt = new();
     private readonly Option<bool> _destroy = NewOption.Flag("--destroy-locked-files", "Delete it even if it has object lock. This needs the right admin.");
     private readonly Option<bool> _force = NewOption.Flag(
         "--force", "Delete it even if some of its buckets are lost. A running transaction that also writes to another keyspace may be applied only in part.");
@@ -71,7 +72,9 @@ internal sealed class KeyspaceCommands : CommandGroup
             (session, arguments, token) => _split.RunAsync(session, arguments.GetRequiredValue(_name), arguments, token),
             "ostore keyspace split orders --buckets 256 --wait 5m",
             "ostore keyspace split orders");
-        Add("delete", "Permanently deletes a keyspace and all its records.", [_name, _force, _destroy], DeleteAsync, "ostore keyspace delete orders");
+        Add(
+            "delete", "Permanently deletes a keyspace and all its records.", [_name, _force, _destroy, _prompt.Yes], DeleteAsync,
+            "ostore keyspace delete orders");
     }
 
     private async Task<ExitCode> ListAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -127,6 +130,11 @@ internal sealed class KeyspaceCommands : CommandGroup
     private async Task<ExitCode> DeleteAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (name, isForced) = (arguments.GetRequiredValue(_name), arguments.GetValue(_force));
+        if (name != StoreKeyspace.DefaultName && _prompt.IsNeeded(session, arguments))
+        {
+            await DestructionPrompt.AskAsync(session, [name], "Delete it?", cancellationToken);
+        }
+
         try
         {
             var deletion = arguments.GetValue(_destroy) ? session.Connection.DestroyKeyspaceAsync(name, isForced, cancellationToken)

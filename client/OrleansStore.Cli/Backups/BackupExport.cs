@@ -24,7 +24,7 @@ internal sealed record BackupExport(byte[] Prefix, bool IsRecordsOnly, bool Allo
 
         var page = await source.ReadAsync(id, keyspace, Prefix, cursor: 0, cancellationToken);
         OmittedFiles.RequireConsent(page.HasFiles == true ? [keyspace] : [], IsRecordsOnly);
-        var writer = new ExportWriter(frame: null, asBase64: false);
+        var writer = new ExportWriter(ExportFrame.OfOne(backup.Store, keyspace), asBase64: false);
         await writer.WriteAsync(ReadAsync(), session.Host.Output);
         session.Notify($"exported {writer.Records} records from the keyspace {keyspace} of {(backup.Consistent ? "backup" : "the rescue")} {id}");
         if (session.Keyspace is null && backup.Keyspaces.Where(name => name != keyspace).ToList() is [_, ..] others)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansStore.Cli.Administration;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
@@ -15,7 +16,8 @@ internal sealed class RestoreCommand : CliCommand
     private readonly Option<DateTimeOffset?> _at = TimeOption.Create("--at", "Instead of an id, use the last backup at or before this time.");
     private readonly Option<string?> _target = NewOption.Text("--target", "NAME", "Look only in this target of the server.");
     private readonly Option<string?> _as = NewOption.Text("--as", "NAME", "With --keyspace, restore the keyspace under this name, beside the original.");
-    private readonly Option<bool> _replace = NewOption.Flag("--replace", "Delete existing keyspaces with the same names, and the data of default.");
+    private readonly Option<bool> _replace = NewOption.Flag("--replace", "Delete the data of existing keyspaces with the same names, including default.");
+    private readonly DestructionPrompt _prompt = new();
     private readonly Option<bool> _withCredentials = NewOption.Flag(
         "--with-credentials", "Also restore tokens and S3 keys, including those that were revoked after the backup.");
 
@@ -32,13 +34,15 @@ internal sealed class RestoreCommand : CliCommand
             "restore",
             "Restores a backup: all keyspaces, users and roles, or the keyspace that --keyspace names.\n"
                 + "The backup is verified before anything changes. If a restore was interrupted, repeat the command to continue it.\n"
+                + "With --prefix and without --as, it adds the missing records and files to a keyspace that has data, and overwrites none.\n"
                 + "--at refuses a backup that is partial or damaged, or that precedes the time by more than the schedule's interval plus two minutes.",
             $"ostore restore {ExampleId}",
             $"ostore restore {ExampleId} --keyspace orders --as earlier",
             $"ostore restore {ExampleId} --keyspace orders --replace",
+            $"ostore restore {ExampleId} --keyspace default --prefix reports/",
             "ostore restore --at 2027-01-05T14:31:00Z --keyspace orders --as before",
             "ostore restore --abort") =>
-        this.AddAll(_id, _at, _target, _as, _prefix, _skipDamaged, _replace, _withCredentials, _defaultPlacement, _abort);
+        this.AddAll(_id, _at, _target, _as, _prefix, _skipDamaged, _replace, _prompt.Yes, _withCredentials, _defaultPlacement, _abort);
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -78,6 +82,18 @@ internal sealed class RestoreCommand : CliCommand
             // The user learns the id before anything changes, and can continue an interrupted restore with it.
             var backup = await new StoreSource(session, options.Target).FindAsync(at, options.Keyspace, cancellationToken);
             (id, options) = (backup.Id, options with { Target = backup.Target });
+        }
+
+        if (options.Replace && _prompt.IsNeeded(session, arguments))
+        {
+            var replaced = (options.NewName ?? options.Keyspace) is { } only ? [only]
+                : (await session.Connection.Backups.GetAsync(id!, options.Target, cancellationToken)).Keyspaces;
+            await DestructionPrompt.AskAsync(session, replaced, $"Replace these data with those of the backup {id}?", cancellationToken);
+        }
+
+        if (await PrefixRecovery.IsNeededAsync(session, options, cancellationToken))
+        {
+            return await new PrefixRecovery(session, id!, options).RunAsync(copy => RestoreAsync(session, id!, copy, cancellationToken), cancellationToken);
         }
 
         var done = await RestoreAsync(session, id!, options, cancellationToken);

@@ -12,19 +12,20 @@ internal sealed class FileChanges(FileArguments shared)
     private readonly Argument<string> _source = new("source") { Description = "The present path." };
     private readonly Argument<string> _target = new("target") { Description = "The new path, or a directory with a slash at its end. Conditions apply to it." };
     private readonly Option<ulong?> _sourceRevision = NewOption.Number<ulong>("--source-revision", "REVISION", "Only if the source has this revision.");
+    private readonly Option<string?> _fromKeyspace = NewOption.Text("--from-keyspace", "NAME", "Read the source from this keyspace, such as a restored one.");
 
     private delegate ValueTask<FileWriteResult> Transfer(string source, string target, string? id, CancellationToken cancellationToken);
 
     public Symbol[] MoveSymbols => [_source, _target, shared.Recursive, _sourceRevision, .. shared.ForWrite];
 
-    public Symbol[] CopySymbols => [.. MoveSymbols, shared.TimeToLive, shared.Lease];
+    public Symbol[] CopySymbols => [.. MoveSymbols, _fromKeyspace, shared.TimeToLive, shared.Lease];
 
     public Task<ExitCode> MoveAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var files = session.Store.Files;
         var options = new FileMoveOptions { Condition = shared.ReadCondition(arguments), SourceRevision = ReadSource(arguments) };
         return TransferAsync(
-            session, arguments, "moved", (source, target, id, end) => files.MoveAsync(source, target, options with { IdempotencyKey = id }, end),
+            session, arguments, "moved", (source, target, id, end) => files.MoveAsync(source, target, options with { IdempotencyKey = id }, end), other: null,
             cancellationToken);
     }
 
@@ -38,9 +39,14 @@ internal sealed class FileChanges(FileArguments shared)
             TimeToLive = arguments.GetValue(shared.TimeToLive),
             Lease = arguments.GetValue(shared.Lease),
         };
-        return TransferAsync(
-            session, arguments, "copied", (source, target, id, end) => files.CopyAsync(source, target, options with { IdempotencyKey = id }, end),
-            cancellationToken);
+        var other = arguments.GetValue(_fromKeyspace) is { } name && name != (session.Keyspace ?? StoreKeyspace.DefaultName)
+            ? session.StoreIn(name).Files
+            : null;
+        return TransferAsync(session, arguments, "copied", CopyOneAsync, other, cancellationToken);
+
+        ValueTask<FileWriteResult> CopyOneAsync(string source, string target, string? id, CancellationToken end) => other is null
+            ? files.CopyAsync(source, target, options with { IdempotencyKey = id }, end)
+            : new KeyspaceCopier(other, files, session.Host.Time).CopyAsync(source, target, options with { IdempotencyKey = id }, end);
     }
 
     public async Task<ExitCode> MakeDirectoryAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -60,7 +66,8 @@ internal sealed class FileChanges(FileArguments shared)
 
     private Revision? ReadSource(ParseResult arguments) => arguments.GetValue(_sourceRevision) is { } number ? new Revision(number) : null;
 
-    private async Task<ExitCode> TransferAsync(CliSession session, ParseResult arguments, string status, Transfer transfer, CancellationToken cancellationToken)
+    private async Task<ExitCode> TransferAsync(
+        CliSession session, ParseResult arguments, string status, Transfer transfer, StoreFiles? other, CancellationToken cancellationToken)
     {
         var (source, target) = (arguments.GetRequiredValue(_source), arguments.GetRequiredValue(_target));
         if (!shared.IsRecursive(arguments, _sourceRevision))
@@ -70,7 +77,7 @@ internal sealed class FileChanges(FileArguments shared)
         }
 
         var (from, to) = (FileArguments.AsDirectory(source), FileArguments.AsDirectory(target));
-        if (from.StartsWith(to, StringComparison.Ordinal) || to.StartsWith(from, StringComparison.Ordinal))
+        if (other is null && (from.StartsWith(to, StringComparison.Ordinal) || to.StartsWith(from, StringComparison.Ordinal)))
         {
             // A file could land on one that is still waiting for its turn, or be listed again at its new path.
             throw new UsageException($"One of the directories '{from}' and '{to}' contains the other. Go through a directory outside both.");
@@ -78,7 +85,7 @@ internal sealed class FileChanges(FileArguments shared)
 
         var run = new DirectoryRun(session, from, status);
         return await run.RunAsync(
-            session.Store.Files.ListAsync(from, new() { Timeout = session.PageTimeout }, cancellationToken),
+            (other ?? session.Store.Files).ListAsync(from, new() { Timeout = session.PageTimeout }, cancellationToken),
             static entry => entry.File!.Size,
             (entry, end) => run.WriteAsync(entry.File!, () => transfer(entry.Path, to + entry.Path[from.Length..], id: null, end)),
             cancellationToken);

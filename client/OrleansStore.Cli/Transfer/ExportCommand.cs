@@ -67,7 +67,8 @@ internal sealed class ExportCommand : CliCommand
         var plan = await ExportPlan.CreateAsync(session, source, range, cancellationToken);
         OmittedFiles.RequireConsent(plan.WithFiles, arguments.GetValue(_recordsOnly));
 
-        var writer = new ExportWriter(plan.HasFrame ? plan.Keyspaces : null, asBase64);
+        // The export of a survivor is for a new store, so it needs no id.
+        var writer = new ExportWriter(plan.Describe(fromSurvivor ? null : await StoreIdentity.ReadAsync(session, cancellationToken)), asBase64);
         var records = plan.Keyspaces.ToAsyncEnumerable()
             .SelectMany(keyspace => source.ReadAsync(keyspace, cancellationToken).Select(record => record with { Source = keyspace.Name }));
         await using (var partial = target is null ? null : ExportFile.CreatePrivate(target + PartialSuffix))

@@ -3,28 +3,53 @@ using System.Text.Json;
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>
-/// The first or the last line of an export of several keyspaces: <c>{"export":{"version":1,"keyspaces":[…]}}</c> and <c>{"end":{"records":N}}</c>.
-/// An export of one keyspace has neither, unless it has failed.
+/// The first or the last line of an export: <c>{"export":{"version":1,"store":ID,"keyspaces":[…]}}</c> and <c>{"end":{"records":N}}</c>.
+/// An export of the records of one keyspace has <c>"keyspace":NAME</c> instead of the list. In release 0.9 and earlier it had neither line.
 /// </summary>
-/// <param name="Keyspaces">The keyspaces of the first line, or null for the last line.</param>
+/// <param name="Keyspaces">The keyspaces that the first line describes, which may be none; null for the last line.</param>
 /// <param name="Records">The number of records that the last line states; null if the export has failed.</param>
 internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces, long? Records)
 {
     private const int Version = 1;
     private const string Failed = "failed";
 
-    public static void WriteFirst(Utf8JsonWriter json, IEnumerable<KeyspaceDefinition> keyspaces)
+    /// <summary>The id of the exported store; null if the file does not name it.</summary>
+    public string? Store { get; init; }
+
+    /// <summary>The keyspace of all records, if the file describes no keyspaces.</summary>
+    public string? OnlyKeyspace { get; init; }
+
+    /// <summary>Returns the first line of an export that describes its keyspaces, and names them in its records.</summary>
+    public static ExportFrame OfMany(string? store, IReadOnlyList<KeyspaceDefinition> keyspaces) => new(keyspaces, 0) { Store = store };
+
+    /// <summary>Returns the first line of an export that has only the records of one keyspace.</summary>
+    public static ExportFrame OfOne(string? store, string? keyspace) => new([], 0) { Store = store, OnlyKeyspace = keyspace };
+
+    public void WriteFirst(Utf8JsonWriter json)
     {
         json.WriteStartObject();
         json.WriteStartObject("export"u8);
         json.WriteNumber("version"u8, Version);
-        json.WriteStartArray("keyspaces"u8);
-        foreach (var keyspace in keyspaces)
+        if (Store is not null)
         {
-            keyspace.Write(json);
+            json.WriteString("store"u8, Store);
         }
 
-        json.WriteEndArray();
+        if (OnlyKeyspace is not null)
+        {
+            json.WriteString("keyspace"u8, OnlyKeyspace);
+        }
+        else
+        {
+            json.WriteStartArray("keyspaces"u8);
+            foreach (var keyspace in Keyspaces!)
+            {
+                keyspace.Write(json);
+            }
+
+            json.WriteEndArray();
+        }
+
         json.WriteEndObject();
         json.WriteEndObject();
     }
@@ -70,9 +95,19 @@ internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces,
         }
     }
 
-    private static ExportFrame ReadFirst(JsonElement export) => JsonNumbers.Read(export.GetProperty("version")) is var version and not Version
-        ? throw new ImportFileException($"The export has format version {version}, but this release reads version {Version}. Use a later release of ostore.")
-        : new ExportFrame([.. export.GetProperty("keyspaces").EnumerateArray().Select(KeyspaceDefinition.Read)], 0);
+    private static ExportFrame ReadFirst(JsonElement export)
+    {
+        if (JsonNumbers.Read(export.GetProperty("version")) is var version and not Version)
+        {
+            throw new ImportFileException(
+                $"The export has format version {version}, but this release reads version {Version}. Use a later release of ostore.");
+        }
+
+        var store = export.TryGetProperty("store", out var id) ? id.GetString() : null;
+        return export.TryGetProperty("keyspace", out var only)
+            ? OfOne(store, only.GetString())
+            : OfMany(store, [.. export.GetProperty("keyspaces").EnumerateArray().Select(KeyspaceDefinition.Read)]);
+    }
 
     private static bool BeginsLikeFrame(ReadOnlySpan<byte> line)
     {

@@ -6,12 +6,9 @@ using OrleansStore.Contract;
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>The keyspaces that an export holds.</summary>
-/// <param name="Keyspaces">The keyspaces in the order of the file. If there is only one, the file has nothing but its records.</param>
+/// <param name="Keyspaces">The keyspaces in the order of the file.</param>
 internal sealed record ExportPlan(IReadOnlyList<KeyspaceDefinition> Keyspaces)
 {
-    /// <summary>Whether the file describes its keyspaces and names them in its records.</summary>
-    public bool HasFrame => Keyspaces.Count > 1 || Keyspaces[0].HasPolicy;
-
     /// <summary>Whether no datacenter returned the list of keyspaces, so that only <c>default</c> is exported.</summary>
     public bool LacksKeyspaces { get; private init; }
 
@@ -39,6 +36,10 @@ internal sealed record ExportPlan(IReadOnlyList<KeyspaceDefinition> Keyspaces)
 
         return new ExportPlan(kept) { LacksKeyspaces = all is null, WithFiles = withFiles };
     }
+
+    /// <summary>Returns the first line of the file. It describes the keyspaces, unless there is only one and that has no policy.</summary>
+    public ExportFrame Describe(string? store) =>
+        Keyspaces is [{ HasPolicy: false } only] ? ExportFrame.OfOne(store, only.Name) : ExportFrame.OfMany(store, Keyspaces);
 
     private static async Task<List<KeyspaceDefinition>> ListAsync(CliSession session, CancellationToken cancellationToken)
     {

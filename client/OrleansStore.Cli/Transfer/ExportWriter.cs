@@ -3,9 +3,9 @@ using System.Text.Json;
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>Writes the lines of one export, in such a way that an import refuses an output that is not complete.</summary>
-/// <param name="frame">The keyspaces for the first line; null if the file has nothing but records.</param>
+/// <param name="first">The first line.</param>
 /// <param name="asBase64">Whether keys are written in base64.</param>
-internal sealed class ExportWriter(IReadOnlyList<KeyspaceDefinition>? frame, bool asBase64)
+internal sealed class ExportWriter(ExportFrame first, bool asBase64)
 {
     private const int FlushBytes = 64 * 1024;
 
@@ -29,17 +29,13 @@ internal sealed class ExportWriter(IReadOnlyList<KeyspaceDefinition>? frame, boo
     {
         using var lines = new MemoryStream();
         using var json = new Utf8JsonWriter(lines);
-        if (frame is not null)
-        {
-            ExportFrame.WriteFirst(json, frame);
-            EndLine();
-        }
-
+        first.WriteFirst(json);
+        EndLine();
         try
         {
             await foreach (var record in records)
             {
-                record.Write(json, namesKeyspace: frame is not null, asBase64);
+                record.Write(json, namesKeyspace: first.OnlyKeyspace is null, asBase64);
                 EndLine();
                 Count(record);
                 await (lines.Length >= FlushBytes ? FlushAsync(HeldBytes) : Task.CompletedTask);
@@ -53,12 +49,8 @@ internal sealed class ExportWriter(IReadOnlyList<KeyspaceDefinition>? frame, boo
             throw;
         }
 
-        if (frame is not null)
-        {
-            ExportFrame.WriteLast(json, _records);
-            EndLine();
-        }
-
+        ExportFrame.WriteLast(json, _records);
+        EndLine();
         await FlushAsync(held: 0);
 
         void EndLine()

@@ -19,6 +19,9 @@ internal sealed class ImportCommand : CliCommand
         "--skip", "Skip this many lines at the start, to continue a failed import. The failed import reports the number.", 0, int.MaxValue);
 
     private readonly Option<bool> _ifAbsent = NewOption.Flag("--if-absent", "Do not overwrite existing records.");
+    private readonly Option<bool> _withJobs = NewOption.Flag(
+        "--with-jobs", "Import jobs and schedules even with --if-absent, or into the keyspace that they came from. Completed jobs run again.");
+
     private readonly Option<int?> _expect = CountOption.CreateOptional(
         "--expect", "Exit with 1 unless the file contains exactly this many records. The export reports the number.", 0, int.MaxValue);
 
@@ -53,7 +56,8 @@ internal sealed class ImportCommand : CliCommand
             "ostore import - --if-absent < backup.ndjson",
             "ostore import consul.json --format consul",
             "ostore import --from-adonet 'Host=127.0.0.1;Database=orleans;Username=postgres' --provider Default") =>
-        this.AddAll([_file, _skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _leaseTtl, _defaultPlacement, _noAdvance, .. _adoNet.All]);
+        this.AddAll(
+            [_file, _skip, _ifAbsent, _withJobs, _expect, _callers, _format, _from, _allowPartial, _leaseTtl, _defaultPlacement, _noAdvance, .. _adoNet.All]);
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -68,6 +72,12 @@ internal sealed class ImportCommand : CliCommand
         // This rejects a wrong keyspace name or lock token as a usage error, before the file is read.
         _ = session.Store;
         await using var file = InputFile.Open(session, path);
+        return await ImportAsync(session, file, options, arguments.GetValue(_expect), cancellationToken);
+    }
+
+    /// <summary>Imports a file, and reports the result.</summary>
+    public static async Task<ExitCode> ImportAsync(CliSession session, Stream file, ImportOptions options, int? expected, CancellationToken cancellationToken)
+    {
         var input = await OpenAsync(file, options, cancellationToken);
         var targets = new ImportTargets(session, options);
         using var run = new ImportRun(
@@ -84,7 +94,7 @@ internal sealed class ImportCommand : CliCommand
                 return await report.ExplainAsync(failure);
             }
 
-            var exit = Check(session, tally, options, arguments.GetValue(_expect));
+            var exit = Check(session, tally, options, expected);
             return await targets.AwaitIndexesAsync(cancellationToken) ? exit : ExitCode.Failed;
         }
         finally
@@ -126,6 +136,7 @@ internal sealed class ImportCommand : CliCommand
         Callers = _callers.Read(arguments),
         Skip = arguments.GetValue(_skip) ?? 0,
         OnlyIfAbsent = arguments.GetValue(_ifAbsent),
+        WithJobs = arguments.GetValue(_withJobs),
         From = arguments.GetValue(_from),
         AllowsPartial = arguments.GetValue(_allowPartial),
         LeasesEnd = arguments.GetValue(_leaseTtl) is { } timeToLive ? new WallTime((now + timeToLive).ToUnixTimeMilliseconds()) : null,

@@ -14,6 +14,9 @@ internal sealed record ImportOptions
     /// <summary>Whether existing records are left alone.</summary>
     public bool OnlyIfAbsent { get; init; }
 
+    /// <summary>Whether the records of queues are imported even if their jobs may have been completed.</summary>
+    public bool WithJobs { get; init; }
+
     /// <summary>The only keyspace or Consul namespace of the file that is imported; null for all.</summary>
     public string? From { get; init; }
 

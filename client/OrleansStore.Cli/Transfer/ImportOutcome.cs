@@ -22,4 +22,7 @@ internal enum ImportOutcome
 
     /// <summary>The record is a document or a schema that its collection refuses.</summary>
     Refused = 6,
+
+    /// <summary>The record belongs to a queue whose jobs may have been completed since the export.</summary>
+    BelongsToQueue = 7,
 }

@@ -14,7 +14,10 @@ internal sealed class ImportQueues(int workers) : IDisposable
 
     private readonly Channel<ImportLine>[] _queues = [.. Enumerable.Range(0, workers).Select(_ => Channel.CreateBounded<ImportLine>(MaxBatchLines))];
     private readonly SemaphoreSlim _belowLimit = new(0);
+    private readonly SemaphoreSlim _released = new(0);
     private long _bytes;
+    private long _lines;
+    private volatile bool _isDraining;
 
     /// <summary>Adds a line to the queue of its key. Waits while the limits are exceeded.</summary>
     public async ValueTask AddAsync(ImportLine line, CancellationToken cancellationToken)
@@ -25,7 +28,20 @@ internal sealed class ImportQueues(int workers) : IDisposable
         }
 
         Interlocked.Add(ref _bytes, line.Record.Value.Length);
+        Interlocked.Increment(ref _lines);
         await _queues[line.Target.WorkerOf(line.Record.Key, workers)].Writer.WriteAsync(line, cancellationToken);
+    }
+
+    /// <summary>Waits until all lines that were added are done.</summary>
+    public async Task DrainAsync(CancellationToken cancellationToken)
+    {
+        _isDraining = true;
+        while (Interlocked.Read(ref _lines) > 0)
+        {
+            await _released.WaitAsync(cancellationToken);
+        }
+
+        _isDraining = false;
     }
 
     public void Complete()
@@ -64,7 +80,16 @@ internal sealed class ImportQueues(int workers) : IDisposable
         {
             _belowLimit.Release();
         }
+
+        if (Interlocked.Add(ref _lines, -batch.Count) == 0 && _isDraining)
+        {
+            _released.Release();
+        }
     }
 
-    public void Dispose() => _belowLimit.Dispose();
+    public void Dispose()
+    {
+        _belowLimit.Dispose();
+        _released.Dispose();
+    }
 }

@@ -7,9 +7,6 @@ namespace OrleansStore.Cli.Transfer;
 /// <summary>Reports the records that an import wrote and left out, and how to continue after a failure.</summary>
 internal sealed class ImportReport(CliSession session, ImportTally tally, ImportSource input, ImportTargets targets)
 {
-    private const string Formats =
-        "Import reads one JSON object per line, the array of `consul kv export`, or the object of `etcdctl get -w json`, without comments or other text.";
-
     private string Format => ChoiceOf<ImportFormat>.WordOf(input.Format);
 
     /// <summary>Writes the result to standard output, and everything that was left out to standard error.</summary>
@@ -24,7 +21,8 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
             tally.IsComplete && tally[ImportOutcome.Refused] == 0 ? "complete" : "incomplete", Format, tally.Records,
             tally[ImportOutcome.Written], tally[ImportOutcome.Existing], tally[ImportOutcome.Skipped],
             tally[ImportOutcome.NotSelected], tally[ImportOutcome.Expired], tally[ImportOutcome.LeaseEnded],
-            tally.ValueBytes, tally.DoneLines, targets.Keyspaces.Created, targets.AdvancedTo?.Value, tally.Failure?.Line, tally[ImportOutcome.Refused]);
+            tally.ValueBytes, tally.DoneLines, targets.Keyspaces.Created, targets.AdvancedTo?.Value, tally.Failure?.Line, tally[ImportOutcome.Refused],
+            tally[ImportOutcome.BelongsToQueue]);
         session.WriteResult(
             result,
             TransferJson.Default.ImportOutput,
@@ -51,7 +49,7 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
             StoreException error => await Failures.ExplainAsync(error, session),
             OperationCanceledException => new Failure(ExitCode.Failed, "cancelled", "Cancelled."),
             FormatException error => new Failure(
-                ExitCode.Failed, "bad-line", $"The record is invalid: {error.Message.TrimEnd('.')}.", failure.Line == 1 ? Formats : null),
+                ExitCode.Failed, "bad-line", $"The record is invalid: {error.Message.TrimEnd('.')}.", failure.Line == 1 ? ImportSource.Formats : null),
             var error => new Failure(ExitCode.Failed, "bad-line", error.Message),
         };
         session.Notify(
@@ -66,7 +64,9 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
     }
 
     private string AdviceFor(ImportFailure failure) =>
-        failure.IsRecordAtFault && tally.DoneLines == failure.Line - 1
+        failure is { IsRecordAtFault: true, Error: FormatException } && input is { IsLines: true, HasValidPart: false }
+            ? $"Correct or remove line {failure.Line}, and import the file again."
+        : failure.IsRecordAtFault && tally.DoneLines == failure.Line - 1
             ? $"Correct {input.Unit} {failure.Line} and import the file again, or leave it out: use the same options and --skip {failure.Line}."
         : failure is { IsRecordAtFault: false, Error: FormatException } ? "The rest of the file cannot be read. Correct the file or export it again."
         : $"To continue, use the same options and --skip {tally.DoneLines}.";
@@ -91,6 +91,11 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
         if (tally[ImportOutcome.LeaseEnded] is > 0 and var leased)
         {
             yield return $"Left out {leased} locks and other records that cannot exist without their lease. Their owners must write them again.";
+        }
+
+        if (tally[ImportOutcome.BelongsToQueue] is > 0 and var jobs)
+        {
+            yield return $"Left out {jobs} records of queues, because completed jobs would run again. To import them, add --with-jobs.";
         }
 
         if (input.Foreign.WithFlags > 0)

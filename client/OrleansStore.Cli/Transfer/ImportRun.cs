@@ -1,4 +1,5 @@
 using OrleansStore.Client;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Cli.Transfer;
 
@@ -7,7 +8,8 @@ namespace OrleansStore.Cli.Transfer;
 /// A key always goes to the same worker, and a worker writes one batch after the other. No batch has a key twice, so the last line of a key
 /// wins. The memory does not depend on the length of the file. Reading ends at the first failure.
 /// If a single record is at fault, the workers still write all earlier lines, so that the import can continue after that record.
-/// A document that its collection refuses is no failure: it is passed to <paramref name="onRefused"/>, one at a time.
+/// A schema waits for all earlier lines, because an export has documents from before its rules, such as duplicates under a failed index.
+/// A document that its collection refuses again at the end is no failure: it is passed to <paramref name="onRefused"/>, one at a time.
 /// </remarks>
 internal sealed class ImportRun(ImportTargets targets, ImportOptions options, TimeProvider time, Action<ImportFailure> onRefused) : IDisposable
 {
@@ -17,6 +19,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
     private static readonly TimeSpan LongestBatch = TimeSpan.FromMilliseconds(800);
 
     private readonly ImportQueues _queues = new(options.Callers);
+    private readonly RefusedDocuments _refused = new();
     private readonly long[] _outcomes = new long[Enum.GetValues<ImportOutcome>().Length];
     private readonly Lock _lock = new();
 
@@ -64,6 +67,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
             Fail(failure);
         }
 
+        await RetryRefusedAsync(cancellationToken);
         return new ImportTally(_records, _outcomes, _valueBytes, Math.Min(_firstUndone - 1, _lines), _failure);
     }
 
@@ -75,6 +79,35 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
 
     private static bool IsRecordAtFault(Exception error) => error is ArgumentException
         or StoreException { Code: ErrorCode.BadRequest or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.LeaseLimit };
+
+    private async Task RetryRefusedAsync(CancellationToken cancellationToken)
+    {
+        if (_refused.FirstLine is not null && _failure is null or { IsRecordAtFault: true })
+        {
+            try
+            {
+                await targets.SettleAsync(cancellationToken);
+                await _refused.RetryAsync(CountRetried, cancellationToken);
+            }
+            catch (Exception e) when (e is StoreException or ArgumentException or OperationCanceledException)
+            {
+                Fail(new ImportFailure(_refused.FirstLine ?? _lines, null, e));
+            }
+        }
+
+        NotDone(_refused.FirstLine ?? long.MaxValue);
+    }
+
+    private void CountRetried(ImportLine line, ImportOutcome outcome, StoreException? refusal)
+    {
+        if (refusal is not null)
+        {
+            Refuse(new ImportFailure(line.Number, line.Record.Key, refusal));
+            return;
+        }
+
+        CountWritten(line, outcome);
+    }
 
     private async Task ReadAsync(ImportSource input, CancellationToken cancellationToken)
     {
@@ -99,6 +132,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
         }
 
         input.RequireComplete();
+        input.RequireContent();
         if (input.IsEmptyExport)
         {
             await targets.DeclareEmptyAsync(cancellationToken);
@@ -110,25 +144,31 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
         // The first line describes the keyspaces of all records, so --skip does not apply to it.
         if (input.Classify(line) is { } frame)
         {
-            await (frame.Keyspaces is { } keyspaces ? targets.DeclareAsync(keyspaces, cancellationToken) : Task.CompletedTask);
+            await (frame.Keyspaces is null ? Task.CompletedTask : targets.DeclareAsync(frame, cancellationToken));
             return;
         }
 
         if (number <= options.Skip)
         {
+            input.NoteSkipped(line);
             Count(ImportOutcome.Skipped);
         }
         else if (TryParse(input, number, line) is not { } record)
         {
             return;
         }
-        else if (await targets.FindAsync(record, cancellationToken) is { } target)
+        else if (await targets.FindAsync(record, cancellationToken) is not { } target)
         {
-            await _queues.AddAsync(new ImportLine(number, record, target), cancellationToken);
+            Count(ImportOutcome.NotSelected);
+        }
+        else if (await targets.MayRepeatJobAsync(record, cancellationToken))
+        {
+            Count(ImportOutcome.BelongsToQueue);
         }
         else
         {
-            Count(ImportOutcome.NotSelected);
+            await (CollectionName.OfSchema(record.Key).IsEmpty ? Task.CompletedTask : _queues.DrainAsync(cancellationToken));
+            await _queues.AddAsync(new ImportLine(number, record, target), cancellationToken);
         }
 
         _records++;
@@ -185,6 +225,11 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
                 else
                 {
                     puts.Add((line, line.Target.PutOf(line.Record)));
+                    if (_refused.Remove(line))
+                    {
+                        // The last line of a key wins.
+                        Count(ImportOutcome.Written);
+                    }
                 }
             }
             catch (ArgumentException e)
@@ -274,6 +319,11 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
             return;
         }
 
+        CountWritten(line, outcome);
+    }
+
+    private void CountWritten(ImportLine line, ImportOutcome outcome)
+    {
         if (outcome == ImportOutcome.Written)
         {
             Interlocked.Add(ref _valueBytes, line.Record.Value.Length);
@@ -288,12 +338,18 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options, Ti
     private void Fail(ImportLine line, Exception error)
     {
         var failure = new ImportFailure(line.Number, line.Record.Key, error) { IsRecordAtFault = IsRecordAtFault(error) };
-        if (error is not StoreException { Code: ErrorCode.DuplicateValue or ErrorCode.InvalidDocument })
+        if (!ImportTarget.IsRefusal(error))
         {
             Fail(failure);
-            return;
         }
+        else if (!_refused.TryAdd(line))
+        {
+            Refuse(failure);
+        }
+    }
 
+    private void Refuse(ImportFailure failure)
+    {
         Count(ImportOutcome.Refused);
         lock (_lock)
         {

@@ -8,6 +8,9 @@ namespace OrleansStore.Cli.Transfer;
 /// <summary>The file of an import: splits it into records, and checks that it is complete.</summary>
 internal sealed class ImportSource
 {
+    public const string Formats =
+        "Import reads one JSON object per line, the array of `consul kv export`, or the object of `etcdctl get -w json`, without comments or other text.";
+
     private const string ImportTheRest = "To import the records before that point, add --allow-partial.";
 
     private static readonly string[] EtcdMembers = ["header", "kvs", "count", "more"];
@@ -16,6 +19,8 @@ internal sealed class ImportSource
     private readonly ImportOptions _options;
     private long _records;
     private bool _hasFrame;
+    private bool _describesKeyspaces;
+    private string? _skippedProblem;
 
     // The number of records before the first line of the export that is being read; null after its last line.
     private long? _frameStart;
@@ -40,9 +45,13 @@ internal sealed class ImportSource
     public ForeignExport Foreign { get; }
 
     /// <summary>Whether the file is the export of a single empty keyspace. Valid after the end of the file.</summary>
-    public bool IsEmptyExport => Format == ImportFormat.Ndjson && _records == 0 && !_hasFrame;
+    public bool IsEmptyExport => Format == ImportFormat.Ndjson && _records == 0 && !_describesKeyspaces;
 
-    private bool IsLines => Format is ImportFormat.Ndjson or ImportFormat.NdjsonText;
+    /// <summary>Whether a part of the file is known to be valid. If none is, the file has another format, and it cannot help to skip parts.</summary>
+    public bool HasValidPart { get; private set; }
+
+    /// <summary>Whether each line of the file is a part.</summary>
+    public bool IsLines => Format is ImportFormat.Ndjson or ImportFormat.NdjsonText;
 
     /// <summary>Opens a file, which is left open. It is checked as a whole first, unless it comes through a pipe.</summary>
     /// <exception cref="ImportFileException">The file is compressed, partial or ambiguous.</exception>
@@ -57,7 +66,9 @@ internal sealed class ImportSource
 
         await source.CheckAsync(cancellationToken);
         input.Position = position;
-        return await OpenTextAsync(input, options, cancellationToken);
+        var reopened = await OpenTextAsync(input, options, cancellationToken);
+        reopened.HasValidPart = source.HasValidPart;
+        return reopened;
     }
 
     public static bool IsBlank(ReadOnlySpan<byte> part) => part.Length <= TransferRecord.MaxLineBytes && part.Trim(" \r\t"u8).IsEmpty;
@@ -83,14 +94,16 @@ internal sealed class ImportSource
 
         if (ExportFrame.TryRead(part) is not { } frame)
         {
-            _records++;
+            // A comment is reported when it is parsed, and must not look like a surplus record.
+            _records += IsLines && IsComment(part.Span) ? 0 : 1;
             return null;
         }
 
         if (frame.Keyspaces is not null)
         {
             RequireLastLine();
-            (_hasFrame, _frameStart) = (true, _records);
+            (_hasFrame, _frameStart, HasValidPart) = (true, _records, true);
+            _describesKeyspaces |= frame.OnlyKeyspace is null;
             return frame;
         }
 
@@ -117,9 +130,15 @@ internal sealed class ImportSource
             throw new FormatException($"it has more than {TransferRecord.MaxLineBytes} bytes");
         }
 
+        if (IsLines && FindForeignSyntax(part.Span) is { } reason)
+        {
+            throw new FormatException(reason);
+        }
+
         var record = IsLines
             ? TransferRecord.Parse(part, valuesAreText: Format == ImportFormat.NdjsonText, out var mayBePlainText)
             : Foreign.Parse(part, out mayBePlainText);
+        HasValidPart = true;
 
         // With --format the caller has said how values are encoded.
         return mayBePlainText && _options.Format == ImportFormat.Auto
@@ -127,6 +146,38 @@ internal sealed class ImportSource
                 ? "Add --format ndjson-text if the values are text, or --format ndjson if they are base64."
                 : "Add --format consul if the values are base64. Import text with: jq -c '.[]' FILE | ostore import - --format ndjson-text"))
             : record;
+    }
+
+    /// <summary>Looks at a part that <c>--skip</c> leaves out, until one has turned out to be valid.</summary>
+    public void NoteSkipped(ReadOnlyMemory<byte> part)
+    {
+        if (IsLines && !HasValidPart)
+        {
+            try
+            {
+                TransferRecord.Parse(part, valuesAreText: Format == ImportFormat.NdjsonText, out _);
+                HasValidPart = true;
+            }
+            catch (FormatException e)
+            {
+                _skippedProblem ??= FindForeignSyntax(part.Span) ?? e.Message;
+            }
+        }
+    }
+
+    /// <summary>Checks that no missing or skipped lines hide the lack of any record. Called after all parts were parsed or skipped.</summary>
+    /// <exception cref="ImportFileException">The file is empty, or has another format.</exception>
+    public void RequireContent()
+    {
+        if (IsLines && !HasValidPart && _skippedProblem is { } problem)
+        {
+            throw new ImportFileException($"No line of the file is a record. The first one is invalid: {problem.TrimEnd('.')}. {Formats}");
+        }
+
+        if (IsLines && _records == 0 && !_hasFrame && !_options.AllowsPartial)
+        {
+            throw new ImportFileException("The file is empty, so the export or its copy may have failed. If that is intended, add --allow-partial.");
+        }
     }
 
     /// <summary>Checks that the file is a whole export. Called after its end.</summary>
@@ -147,6 +198,13 @@ internal sealed class ImportSource
             ? throw new ImportFileException("The file is compressed with gzip. Import it with: gunzip -c FILE | ostore import -")
             : new ImportSource(text, options);
     }
+
+    private static bool IsComment(ReadOnlySpan<byte> line) => line.TrimStart(" \t"u8) is [(byte)'#', ..] or [(byte)'/', (byte)'/' or (byte)'*', ..];
+
+    /// <summary>Names the causes of an invalid line that the message of the JSON parser would obscure.</summary>
+    private static string? FindForeignSyntax(ReadOnlySpan<byte> line) => IsComment(line) ? "it is a comment, which JSON does not allow"
+        : line.Trim(" \t\r"u8) is [(byte)'{'] ? "it is only the start of an object; put each on one line with: jq -c . FILE"
+        : null;
 
     private void RequireLastLine()
     {

@@ -24,6 +24,11 @@ internal sealed class ImportTarget(
     private readonly ConcurrentDictionary<string, bool> _collections = new();
     private readonly PutManyOptions _options = new() { OnlyIfAbsent = onlyIfAbsent, Timeout = timeout };
 
+    public IStore Store => store;
+
+    /// <summary>Returns the key of the file for a key that a refusal names with its namespace.</summary>
+    public StoreKey Unqualify(StoreKey key) => space?.Contains(key) == true ? space.Strip(key) : key;
+
     /// <summary>Chooses the worker for a key. Each worker gets a range of buckets, so that its batches need few log entries.</summary>
     public int WorkerOf(StoreKey key, int workers) =>
         (int)Math.BigMul(KeyPlacement.Hash(NamespaceId.Default, space is null ? key.Bytes.Span : space.Join(key.Bytes.Span)), (ulong)workers, out _);
@@ -59,6 +64,9 @@ internal sealed class ImportTarget(
 
     /// <summary>Whether a batch cannot carry a record, because it belongs to a front or has flags of more than 32 bits.</summary>
     public static bool NeedsOwnRequest(TransferRecord record) => record.Key.Namespace == NamespaceId.Fronts || record.Flags > uint.MaxValue;
+
+    /// <summary>Whether an error means that a collection does not take a document.</summary>
+    public static bool IsRefusal(Exception error) => error is StoreException { Code: ErrorCode.DuplicateValue or ErrorCode.InvalidDocument };
 
     /// <summary>Writes a record that <see cref="NeedsOwnRequest"/>.</summary>
     /// <exception cref="StoreException">The put failed, or its outcome is unknown.</exception>
@@ -98,15 +106,26 @@ internal sealed class ImportTarget(
         }
     }
 
+    /// <summary>Waits for the indexes of the imported collections, and returns their states.</summary>
+    public async Task<List<CollectionStatus>> SettleAsync(CliSession session, CancellationToken cancellationToken)
+    {
+        List<CollectionStatus> settled = [];
+        foreach (var name in _collections.Keys.Order(StringComparer.Ordinal))
+        {
+            var first = await store.ChangeCollectionAsync(name, new CollectionChange(), cancellationToken);
+            settled.Add(await IndexWait.UntilSettledAsync(session, store, first, cancellationToken) with { Name = name });
+        }
+
+        return settled;
+    }
+
     /// <summary>Waits for the indexes of the imported collections. Reports those that have failed, and returns whether there are none.</summary>
     public async Task<bool> AwaitIndexesAsync(CliSession session, CancellationToken cancellationToken)
     {
         var areReady = true;
-        foreach (var name in _collections.Keys.Order(StringComparer.Ordinal))
+        foreach (var status in await SettleAsync(session, cancellationToken))
         {
-            var first = await store.ChangeCollectionAsync(name, new CollectionChange(), cancellationToken);
-            var status = await IndexWait.UntilSettledAsync(session, store, first, cancellationToken);
-            areReady &= IndexWait.ReportFailed(session, name, status.Indexes) == ExitCode.Ok;
+            areReady &= IndexWait.ReportFailed(session, status.Name, status.Indexes) == ExitCode.Ok;
         }
 
         return areReady;

@@ -1,5 +1,6 @@
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
+using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Cli.Transfer;
 
@@ -17,6 +18,10 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
     private string? _source = options.From;
     private bool _isSourceImplied;
 
+    // The first line of the export that is being read, and the id of this store once it is needed.
+    private ExportFrame? _frame;
+    private string? _store;
+
     public KeyspaceRestorer Keyspaces { get; } = new(session, options.UsesDefaultPlacement);
 
     /// <summary>The keyspaces of the file whose records were left out.</summary>
@@ -27,8 +32,14 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
 
     /// <summary>Prepares the keyspaces that the first line of an export describes.</summary>
     /// <exception cref="ImportFileException">The options do not fit the file, or the file does not fit the store.</exception>
-    public async Task DeclareAsync(IReadOnlyList<KeyspaceDefinition> keyspaces, CancellationToken cancellationToken)
+    public async Task DeclareAsync(ExportFrame first, CancellationToken cancellationToken)
     {
+        _frame = first;
+        if (first is not { OnlyKeyspace: null, Keyspaces: { } keyspaces })
+        {
+            return;
+        }
+
         if (_source is null && session.Keyspace is { } destination)
         {
             _source = ChooseSource(keyspaces, destination);
@@ -69,7 +80,7 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
                 : null;
         }
 
-        var name = session.Keyspace ?? (record.IsForeign ? StoreKeyspace.DefaultName : record.Source);
+        var name = DestinationOf(record);
         if (record.Revision is { } exported && await AdvanceAsync(name, cancellationToken) is { } advanced && exported > advanced)
         {
             throw new ImportFileException(
@@ -87,6 +98,29 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
         }
 
         return target;
+    }
+
+    /// <summary>Returns whether a record belongs to a queue that may have completed its job since the export.</summary>
+    public async ValueTask<bool> MayRepeatJobAsync(TransferRecord record, CancellationToken cancellationToken)
+    {
+        if (options.WithJobs || QueueKeys.NameOf(record.Key) is null)
+        {
+            return false;
+        }
+
+        var name = DestinationOf(record);
+        return options.OnlyIfAbsent
+            || (_frame is { Store: { } origin } && name == (_frame.OnlyKeyspace ?? record.Source) && !Keyspaces.Created.Contains(name)
+                && origin == (_store ??= await StoreIdentity.ReadAsync(session, cancellationToken)));
+    }
+
+    /// <summary>Waits until the imported schemas are in force, and the indexes of earlier ones are gone.</summary>
+    public async Task SettleAsync(CancellationToken cancellationToken)
+    {
+        foreach (var target in _targets.Values)
+        {
+            await target.SettleAsync(session, cancellationToken);
+        }
     }
 
     /// <inheritdoc cref="ImportTarget.AwaitIndexesAsync"/>
@@ -119,6 +153,8 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
                 + "Choose one with --from, or leave out --keyspace to import all of them."),
         };
     }
+
+    private string DestinationOf(TransferRecord record) => session.Keyspace ?? (record.IsForeign ? StoreKeyspace.DefaultName : record.Source);
 
     private static string NamesOf(IEnumerable<KeyspaceDefinition> keyspaces) => string.Join(", ", keyspaces.Select(static keyspace => keyspace.Name));
 

@@ -25,4 +25,5 @@ internal sealed record ImportOutput(
     IEnumerable<string> CreatedKeyspaces,
     ulong? AdvancedTo,
     long? FailedLine,
-    long Refused);
+    long Refused,
+    long QueueRecords);

@@ -10,6 +10,9 @@ internal sealed record CliResult(int Exit, byte[] Bytes, string Errors)
 
     public string[] Lines => Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
+    /// <summary>The lines of an export between its first and its last one.</summary>
+    public string[] Records => Lines[1..^1];
+
     public JsonElement Json => JsonSerializer.Deserialize<JsonElement>(Bytes);
 
     /// <summary>Checks the exit code, and shows everything where it is another one.</summary>

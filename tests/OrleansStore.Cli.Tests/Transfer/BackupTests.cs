@@ -68,7 +68,7 @@ public sealed class BackupTests(ReplicatedStoreFixture own) : IClassFixture<Repl
         await TakeLockAsync();
         var fence = await TakeLockAsync();
         var exported = await RunAsync("export", "-k", "jobs");
-        Assert.Empty(exported.Bytes);
+        Assert.Empty(exported.Records);
 
         foreach (var buckets in new[] { "4", "2" })
         {

@@ -76,7 +76,8 @@ public sealed class ExportTests
     {
         using var output = new MemoryStream();
 
-        await Assert.ThrowsAsync<StoreException>(() => new ExportWriter(frame: null, asBase64: false).WriteAsync(FailAsync(), output));
+        var writer = new ExportWriter(ExportFrame.OfOne(store: null, "default"), asBase64: false);
+        await Assert.ThrowsAsync<StoreException>(() => writer.WriteAsync(FailAsync(), output));
 
         Assert.EndsWith("\"}\n{\"end\":\"failed\"}\n", System.Text.Encoding.UTF8.GetString(output.ToArray()), StringComparison.Ordinal);
 
@@ -136,5 +137,5 @@ public sealed class ExportTests
         : ScriptedReply.Problem(503, "unavailable", ("Retry-After", "1")));
 
     private static IEnumerable<string> KeysOf(IEnumerable<string> lines) =>
-        lines.Select(line => System.Text.Json.JsonElement.Parse(line).GetProperty("key").GetString()!);
+        lines.Skip(1).SkipLast(1).Select(line => System.Text.Json.JsonElement.Parse(line).GetProperty("key").GetString()!);
 }

@@ -30,10 +30,10 @@ public sealed class FrontRecordTests(StoreFixture real) : IClassFixture<StoreFix
         (await ImportAsync("fronts-b", """{"front":true,"key":"same","text":"newer"}""", "--if-absent")).Ends(ExitCode.Ok);
 
         var copied = (await _ostore.RunAsync("export", "-k", "fronts-b")).Ends(ExitCode.Ok);
-        Assert.Contains("\"flags\":3304740253564472344,", copied.Lines[0], StringComparison.Ordinal);
-        Assert.Equal(lines, copied.Lines.Skip(1));
+        Assert.Contains("\"flags\":3304740253564472344,", copied.Records[0], StringComparison.Ordinal);
+        Assert.Equal(lines, copied.Records.Skip(1));
         Assert.Equal("visible"u8.ToArray(), Assert.Single(await store.InKeyspace("fronts-b").ScanAsync().ToListAsync()).Value.ToArray());
-        Assert.Single((await _ostore.RunAsync("export", "-k", "fronts-b", "--prefix", "s")).Ends(ExitCode.Ok).Lines);
+        Assert.Single((await _ostore.RunAsync("export", "-k", "fronts-b", "--prefix", "s")).Ends(ExitCode.Ok).Records);
         await store.DeleteKeyspaceAsync("fronts-a");
         await store.DeleteKeyspaceAsync("fronts-b");
     }

@@ -32,7 +32,7 @@ public sealed class SnapshotTests(ReplicatedStoreFixture real) : IClassFixture<R
         var exported = await new Ostore(real.Addresses) { Output = output }.RunAsync("export", "-k", "bank");
 
         exported.Ends(ExitCode.Ok);
-        var records = exported.Lines.Select(static line => TransferRecord.Parse(Encoding.UTF8.GetBytes(line), valuesAreText: false, out _)).ToList();
+        var records = exported.Records.Select(static line => TransferRecord.Parse(Encoding.UTF8.GetBytes(line), valuesAreText: false, out _)).ToList();
         Assert.Equal(["alice", .. between, "zoe"], records.Select(static record => record.Key.GetText()));
         Assert.Equal(("MTAw", "MA=="), (Convert.ToBase64String(records[0].Value.Span), Convert.ToBase64String(records[^1].Value.Span)));
         Assert.Equal("30", await bank.GetTextAsync("zoe"));
@@ -59,11 +59,11 @@ public sealed class SnapshotTests(ReplicatedStoreFixture real) : IClassFixture<R
         foreach (var range in ranges)
         {
             var scanned = await ostore.RunAsync(["scan", "-k", "bounds", "--output", "json", .. range]);
-            Assert.Equal(KeysOf(scanned), KeysOf((await ostore.RunAsync(["export", "-k", "bounds", .. range])).Ends(ExitCode.Ok)));
+            Assert.Equal(KeysOf(scanned.Lines), KeysOf((await ostore.RunAsync(["export", "-k", "bounds", .. range])).Ends(ExitCode.Ok).Records));
         }
 
-        static IEnumerable<string> KeysOf(CliResult result) =>
-            result.Lines.Select(static line => System.Text.Json.JsonElement.Parse(line).GetProperty("key").GetString()!);
+        static IEnumerable<string> KeysOf(string[] lines) =>
+            lines.Select(static line => System.Text.Json.JsonElement.Parse(line).GetProperty("key").GetString()!);
     }
 
     /// <summary>Runs an action before it takes the first bytes, as if a slow disk had delayed them.</summary>

@@ -45,7 +45,7 @@ public sealed class TransferTests(StoreFixture real) : IClassFixture<StoreFixtur
 
         var exported = (await _ostore.RunAsync("export", "--prefix", "x1/", "--start", "x1/a%00")).Ends(ExitCode.Ok);
 
-        var line = Assert.Single(exported.Lines);
+        var line = Assert.Single(exported.Records);
         Assert.Matches("""^\{"key":"x1/b","revision":\d+,"contentType":"application/octet-stream","value":"Mg=="\}$""", line);
         Assert.Contains("exported 1 records with 1 bytes", exported.Errors);
     }
@@ -72,7 +72,7 @@ public sealed class TransferTests(StoreFixture real) : IClassFixture<StoreFixtur
         Assert.Contains("--overwrite", (await _ostore.RunAsync("export", path)).Ends(ExitCode.Usage).Errors);
         Assert.Equal("precious", await File.ReadAllTextAsync(path));
         (await _ostore.RunAsync("export", path, "--prefix", "x2/none", "--overwrite")).Ends(ExitCode.Ok);
-        Assert.Empty(await File.ReadAllTextAsync(path));
+        Assert.Empty((await File.ReadAllLinesAsync(path))[1..^1]);
     }
 
     [Fact]
@@ -247,6 +247,7 @@ public sealed class TransferTests(StoreFixture real) : IClassFixture<StoreFixtur
             request.Method == "POST" ? ScriptedReply.Of(200, """{"id":"1","time":"2027-01-05T14:31:00Z"}""")
             : request.Target.StartsWith("/v1/exports/1?", StringComparison.Ordinal) && request.Method == "GET"
                 ? ScriptedReply.Of(200, """{"buckets":1,"hasRecords":true,"hasFiles":false}""")
+            : request.Target == "/v1/endpoints" ? ScriptedReply.Of(200, """{"store":"1","datacenter":"dc1","endpoints":[]}""")
             : request.Target.Contains("start=&end=&bucket=0", StringComparison.Ordinal) ? ScriptedReply.Of(200, Page)
             : ScriptedReply.Problem(503, "throttled", ("Retry-After", "1")));
         using var folder = new TestFolder();
