@@ -1,5 +1,3 @@
-using OrleansStore.Client;
-
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>Writes documents that exchange their unique values, so that their collection takes all of them or none.</summary>

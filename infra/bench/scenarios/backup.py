@@ -41,7 +41,7 @@ def digest(ostore):
     """Returns the number of records and a hash of their keys and values."""
     count, total = 0, hashlib.sha256()
     with subprocess.Popen([*ostore, "export"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as export:
-        for count, record in enumerate(map(json.loads, export.stdout), 1):
+        for count, record in enumerate((line for line in map(json.loads, export.stdout) if "key" in line), 1):
             total.update(f"{record['key']} {record['value']}\n".encode())
     if export.returncode != 0:
         sys.exit("The export failed.")

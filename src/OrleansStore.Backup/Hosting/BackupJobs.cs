@@ -5,7 +5,6 @@ using OrleansStore.Archive.Pruning;
 using OrleansStore.Archive.Reading;
 using OrleansStore.Archive.Writing;
 using OrleansStore.Backup.Operations;
-using OrleansStore.Backup.Schedules;
 using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Backup.Hosting;
@@ -19,6 +18,9 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     public StoreFolder Folder { get; } = service.ForWriting(found, operation);
 
     /// <summary>Returns the error with which the run of a partial backup ends.</summary>
+    /// <inheritdoc cref="Pruner.OnlyAutomatic"/>
+    public bool PrunesOnlyAutomatic { get; init; }
+
     public static StoreException PartialFailure(BackupSummary backup) => new(
         ErrorCode.BackupDamaged,
         $"Backup {backup.Id} is partial: {backup.Omissions} of the files or keyspaces could not be read. " +
@@ -123,16 +125,15 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     }
 
     /// <param name="retention">The backups to keep.</param>
-    /// <param name="schedule">The schedule, if there is one.</param>
+    /// <param name="every">The interval of the schedule, if there is one.</param>
     /// <param name="isDryRun">Whether to report only what would be deleted.</param>
     /// <param name="trustsClock">Whether gaps between the backups count towards their age.</param>
     /// <param name="cancellationToken">Ends the work.</param>
-    public async Task<PruneResult> PruneAsync(
-        Retention retention, BackupSchedule? schedule, bool isDryRun, bool trustsClock, CancellationToken cancellationToken)
+    public async Task<PruneResult> PruneAsync(Retention retention, TimeSpan? every, bool isDryRun, bool trustsClock, CancellationToken cancellationToken)
     {
         operation.Step = "pruning";
         RequireRightClock();
-        var result = await CreatePruner(schedule, trustsClock).PruneAsync(retention, service.Time.GetUtcNow(), isDryRun, cancellationToken);
+        var result = await CreatePruner(every, trustsClock).PruneAsync(retention, service.Time.GetUtcNow(), isDryRun, cancellationToken);
         Report(result, isDryRun);
         return result;
     }
@@ -140,7 +141,7 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     public async Task DeleteAsync(BackupId id, CancellationToken cancellationToken)
     {
         operation.Step = "deleting";
-        Report(await CreatePruner(schedule: null, trustsClock: false).DeleteAsync(id, cancellationToken), isDryRun: false);
+        Report(await CreatePruner(every: null, trustsClock: false).DeleteAsync(id, cancellationToken), isDryRun: false);
     }
 
     private void NoteIfUnreadable(StoreException failure, BackupId backup)
@@ -159,11 +160,11 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
         }
     }
 
-    private Pruner CreatePruner(BackupSchedule? schedule, bool trustsClock) => new(service.ForPruning(found, operation), RunLockedAsync)
+    private Pruner CreatePruner(TimeSpan? every, bool trustsClock) => new(service.ForPruning(found, operation), RunLockedAsync)
     {
         Summaries = _memory.Summaries,
-        Every = schedule?.Every,
-        OnlyAutomatic = schedule is { IsDefault: true },
+        Every = every,
+        OnlyAutomatic = PrunesOnlyAutomatic,
         TrustsClock = trustsClock,
         IsPinHeldAsync = (pin, token) => BackupPin.IsHeldAsync(service, pin, token),
 

@@ -116,6 +116,6 @@ internal sealed class PruneBackupsRequest(string? target, Retention? retention, 
             : await BackupSchedule.TryReadAsync(folder, cancellationToken);
         var keep = retention ?? schedule?.Keep ?? throw new StoreException(
             ErrorCode.BadRequest, $"The target {name} has no schedule, so name the backups to keep, for example with --keep 24h,14d,8w.");
-        return Start(service, "prune", name, folder, backup: null, (jobs, token) => jobs.PruneAsync(keep, schedule, isDryRun, TrustsClock, token));
+        return Start(service, "prune", name, folder, backup: null, (jobs, token) => jobs.PruneAsync(keep, schedule?.Every, isDryRun, TrustsClock, token));
     }
 }

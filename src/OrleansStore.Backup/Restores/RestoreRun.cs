@@ -4,7 +4,6 @@ using OrleansStore.Archive.Reading;
 using OrleansStore.Backup.Hosting;
 using OrleansStore.Backup.Operations;
 using OrleansStore.Buckets.Restores;
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Access.Tables;

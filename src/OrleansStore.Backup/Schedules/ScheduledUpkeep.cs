@@ -59,13 +59,13 @@ internal sealed partial class ScheduledUpkeep(BackupService service, string targ
         // Nothing is pruned while the newest backup is in doubt, because the older ones may be the only intact ones.
         async Task RunAsync(RunningOperation operation, CancellationToken stopping)
         {
-            var jobs = new BackupJobs(service, target, service.Folder(target), operation);
+            var jobs = new BackupJobs(service, target, service.Folder(target), operation) { PrunesOnlyAutomatic = schedule.IsDefault };
             await (verifies ? jobs.VerifyAsync(newest, stopping) : Task.CompletedTask);
 
             // The backups of other schedules check their predecessors themselves.
             if (verifies || !schedule.IsFrequent || await jobs.CheckAsync(newest, stopping))
             {
-                if (await jobs.PruneAsync(schedule.Keep, schedule, isDryRun: false, trustsClock: false, stopping) is { Doubt: { } doubt })
+                if (await jobs.PruneAsync(schedule.Keep, schedule.Every, isDryRun: false, trustsClock: false, stopping) is { Doubt: { } doubt })
                 {
                     LogPruningWaits(target, doubt);
                 }
