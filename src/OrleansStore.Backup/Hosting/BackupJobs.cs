@@ -17,10 +17,10 @@ internal sealed class BackupJobs(BackupService service, string target, StoreFold
     /// <summary>The folder, for the calls of a backup.</summary>
     public StoreFolder Folder { get; } = service.ForWriting(found, operation);
 
-    /// <summary>Returns the error with which the run of a partial backup ends.</summary>
     /// <inheritdoc cref="Pruner.OnlyAutomatic"/>
     public bool PrunesOnlyAutomatic { get; init; }
 
+    /// <summary>Returns the error with which the run of a partial backup ends.</summary>
     public static StoreException PartialFailure(BackupSummary backup) => new(
         ErrorCode.BackupDamaged,
         $"Backup {backup.Id} is partial: {backup.Omissions} of the files or keyspaces could not be read. " +
