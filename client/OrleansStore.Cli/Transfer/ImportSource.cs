@@ -99,6 +99,12 @@ internal sealed class ImportSource
             return null;
         }
 
+        if (!IsLines)
+        {
+            // As records of Consul, they would lose their keyspaces, content types and expiries.
+            throw new ImportFileException("The file is an export of ostore in one JSON array. Import it with: jq -c '.[]' FILE | ostore import -");
+        }
+
         if (frame.Keyspaces is not null)
         {
             RequireLastLine();

@@ -119,6 +119,14 @@ public sealed class RoundTripTests : IAsyncLifetime, IDisposable
         Assert.Contains(cause, (await ImportAsync(text, "--skip", $"{lines}")).Ends(ExitCode.Failed).Errors);
     }
 
+    [Fact]
+    public async Task ExportInAnArray_IsNotTakenForOneOfConsul()
+    {
+        await RunAsync("put", "a", "1");
+
+        Assert.Contains("jq -c", (await ImportAsync($"[{string.Join(',', (await RunAsync("export")).Lines)}]")).Ends(ExitCode.Failed).Errors);
+    }
+
     [Theory, InlineData("keyspace delete shop"), InlineData("restore ID --replace"), InlineData("restore ID --keyspace default --as shop --replace")]
     public async Task Destruction_AsksAtATerminal_AndSaysHowMuch(string command)
     {
