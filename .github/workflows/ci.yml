@@ -7,7 +7,7 @@ on:
   workflow_call:
     inputs:
       parts:
-        description: The parts of .ci/run, as a JSON array.
+        description: The groups of parts of .ci/run, as a JSON array. Each element is one job, whose parts share a build.
         type: string
         required: true
 
@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(inputs.parts || '["build", "processes", "virtual"]') }}
+        part: ${{ fromJSON(inputs.parts || '["lint fast", "processes", "virtual"]') }}
     # .ci/run installs the programs that the tests need from Debian's packages, and only as root.
     container:
       image: debian:12

@@ -11,7 +11,7 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
     with:
-      parts: '["build", "processes", "virtual", "long"]'
+      parts: '["lint fast", "processes", "virtual", "long"]'
 
   release:
     needs: test
