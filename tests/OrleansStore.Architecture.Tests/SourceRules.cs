@@ -22,6 +22,7 @@ internal static partial class SourceRules
         ["tests/OrleansStore.Storage.Testing/Postgres/PostgresBinaries.cs"] = "where PostgreSQL is absent, its tests are skipped and say where they looked",
         ["tests/OrleansStore.Storage.Testing/Postgres/PostgresServer.cs"] = "which users there are, looked up only where PostgreSQL is present",
         ["tests/OrleansStore.TestKit/ProgramFactAttribute.cs"] = "tests that need a program such as nginx are skipped if it is absent",
+        ["tests/OrleansStore.Integration/ReleasedStore.cs"] = "tests that set the clock back are skipped if faketime is absent",
         ["tests/OrleansStore.Silo.Tests/MistakeTests.cs"] = "a datacenter name that is refused; nothing is opened",
         ["tests/OrleansStore.Integration/WebConsole/KeyTests.cs"] = "keys with dot segments; no path of a file",
         ["tests/OrleansStore.Http.Tests/KeyTests.cs"] = "keys with dot segments; no path of a file",

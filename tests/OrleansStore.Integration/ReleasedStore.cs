@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Net;
+using System.Text.Json.Nodes;
 
 namespace OrleansStore.Integration;
 
@@ -8,6 +9,7 @@ namespace OrleansStore.Integration;
 internal sealed class ReleasedStore : IDisposable
 {
     public const string Python = "python3";
+    public const string FakeTime = "faketime";
 
     private readonly TestFolder _folder = new();
     private readonly string _rootToken = AccessTokens.Create();
@@ -15,6 +17,8 @@ internal sealed class ReleasedStore : IDisposable
 
     // The scripts expect S3, etcd and Consul 30, 40 and 50 ports above HTTP.
     private readonly int _port = FreePorts.Take(50 + (2 * Cluster.Size));
+
+    private (string Name, string Value)[] _clock = [];
 
     public ReleasedStore(string release)
     {
@@ -54,10 +58,24 @@ internal sealed class ReleasedStore : IDisposable
     public Task UnpackSparseDataAsync(string name) =>
         ProgramRun.SucceedAsync(Directory.CreateDirectory(Data).FullName, "tar", "--no-same-owner", "-xzf", PathOf($"data-{_release}-{name}.tgz"));
 
+    /// <summary>Sets the clock of all later servers back to just after the data was written. It goes on from there, also across restarts.</summary>
+    public void SetClockBack(string facts)
+    {
+        var written = JsonNode.Parse(File.ReadAllText(PathOf(facts)))!["written"]!.GetValue<double>();
+        var offset = (long)written + 2 - DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+
+        // The loader replaces $LIB with the folder of its architecture, as it does for the program faketime.
+        _clock =
+        [
+            ("LD_PRELOAD", "/usr/$LIB/faketime/libfaketimeMT.so.1"), ("FAKETIME", FormattableString.Invariant($"{offset:+0;-0}")),
+            ("FAKETIME_DONT_FAKE_MONOTONIC", "1"), ("FAKETIME_FORCE_MONOTONIC_FIX", "0"),
+        ];
+    }
+
     public async Task ServeAsync(string flags, Func<StoreClient, Task> use)
     {
         var fronts = $"--http-port {_port} --s3 127.0.0.1:{_port + 30} --etcd 127.0.0.1:{_port + 40} --consul 127.0.0.1:{_port + 50}";
-        await using var run = new SiloRun(_folder.Path, $"--data data --root-token-file root {fronts} {flags}");
+        await using var run = new SiloRun(_folder.Path, $"--data data --root-token-file root {fronts} {flags}", _clock);
         using var client = new StoreClient((await run.ReadyAsync(Silos))[0]) { Token = _rootToken };
         await use(client);
         Assert.Equal(0, await run.TerminateAsync());
