@@ -16,8 +16,8 @@ internal sealed record SilosAnswer(string Datacenter, IReadOnlyList<double> Boun
 /// <param name="Reads">How many reads and scans of records and files it has served, by duration.</param>
 /// <param name="Writes">How many writes of records and files it has served, by duration.</param>
 /// <param name="Failed">How many of those requests failed because of the store. A missing key or a failed condition does not count.</param>
-/// <param name="Protection">Its protection, release and memory. Release 0.3 does not report them.</param>
-/// <param name="Workers">Its background work. Release 0.3 does not report it.</param>
+/// <param name="Protection">Its protection, release and memory, once it has started.</param>
+/// <param name="Workers">Its background work, once it has started.</param>
 /// <param name="Tables">Its records on disk, unless its release or its storage keeps all of them in memory.</param>
 /// <param name="Flows">Its 32 heaviest callers of the last 30 seconds.</param>
 internal sealed record SiloEntry(

@@ -60,10 +60,10 @@ internal sealed record ObstacleEntry(string Code, string? Datacenter, int Bucket
 /// <param name="Datacenters">All datacenters of the store.</param>
 /// <param name="Links">Its links to the other datacenters.</param>
 /// <param name="Buckets">The buckets.</param>
-/// <param name="Ready">Whether it is ready for requests. Release 0.1 omits this member.</param>
-/// <param name="Reasons">Warnings, and the reasons why it is not ready. Release 0.1 omits this member.</param>
+/// <param name="Ready">Whether it is ready for requests.</param>
+/// <param name="Reasons">Warnings, and the reasons why it is not ready.</param>
 /// <param name="Keyspaces">The keyspaces other than the default one, if there are any.</param>
-/// <param name="Engine">The engine that hosts its buckets, or null if the application did not name it. Release 0.1 omits this member.</param>
+/// <param name="Engine">The engine that hosts its buckets, or null if the application did not name it.</param>
 /// <param name="Silo">The silo that answers, if a datacenter has added silos. The links and the states of the buckets are then its own.</param>
 internal sealed record StatusAnswer(
     string Datacenter,
@@ -72,8 +72,8 @@ internal sealed record StatusAnswer(
     [property: JsonPropertyOrder(1)] IReadOnlyList<DatacenterEntry> Datacenters,
     [property: JsonPropertyOrder(3)] IReadOnlyList<LinkEntry> Links,
     [property: JsonPropertyOrder(5)] IReadOnlyList<BucketEntry> Buckets,
-    bool? Ready = null,
-    IReadOnlyList<ReasonEntry>? Reasons = null,
+    bool Ready,
+    IReadOnlyList<ReasonEntry> Reasons,
     [property: JsonPropertyOrder(2)] IReadOnlyList<KeyspaceHealthEntry>? Keyspaces = null,
     [property: JsonPropertyOrder(4), JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Engine = null,
     string? Silo = null);

@@ -12,7 +12,7 @@ public sealed class StatusReportTests
     [Theory, InlineData("dc1", "1 absent"), InlineData("dc1,dc1-2", "1 on other silos")]
     public void Text_CallsAReplicaAbsent_OnlyIfTheDatacenterHasNoOtherSilo(string silos, string expected)
     {
-        var status = new StatusAnswer("dc1", "s", 2, [new(1, "dc1", 1, silos.Split(','))], [], [new(7, "dc1", null, 0, 0, 0, "absent", ["dc1"])]);
+        var status = new StatusAnswer("dc1", "s", 2, [new(1, "dc1", 1, silos.Split(','))], [], [new(7, "dc1", null, 0, 0, 0, "absent", ["dc1"])], true, []);
         EndpointStatus own = new(new("http://a"), status with { Silo = "dc1" }, null);
 
         Assert.Contains(expected, string.Join('\n', StatusText.Lines([own], withBuckets: false)), StringComparison.Ordinal);
@@ -25,7 +25,8 @@ public sealed class StatusReportTests
     [Fact]
     public void Text_NamesTheSiloThatAnswers_AndASilentOne()
     {
-        var status = new StatusAnswer("dc1", "s", 2, [new(1, "dc1", 1, ["dc1-2", "dc1-3"])], [new("dc1-3", "down", "reset", null, null, 0, 0, 0, 0)], []);
+        var status = new StatusAnswer(
+            "dc1", "s", 2, [new(1, "dc1", 1, ["dc1-2", "dc1-3"])], [new("dc1-3", "down", "reset", null, null, 0, 0, 0, 0)], [], true, []);
         EndpointStatus own = new(new("http://a"), status with { Silo = "dc1-2" }, null) { Silos = [new("dc1", "dc1-2", 1, true, [], [], [], [], 0)] };
 
         var text = string.Join('\n', StatusText.Lines([own], withBuckets: false));
@@ -78,7 +79,8 @@ public sealed class StatusReportTests
     public void Status_Fails_IfTheStorageOfMostDatacentersIsStalled(int stalled, bool hasHealthyPeer, bool fails)
     {
         string[] names = ["dc1", "dc2", "dc3"];
-        var status = new StatusAnswer("dc1", "s", 2, [.. names.Select(static (name, i) => new DatacenterEntry((ushort)(i + 1), name, 1))], [], []);
+        var status = new StatusAnswer(
+            "dc1", "s", 2, [.. names.Select(static (name, i) => new DatacenterEntry((ushort)(i + 1), name, 1))], [], [], true, []);
         ReasonEntry stall = new("storage-stalled", "It hangs.", Blocking: hasHealthyPeer);
         var silos = names.Select((name, i) => new SiloEntry(name, name, 1, true, i < stalled ? [stall] : [], [], [], [], 0));
 

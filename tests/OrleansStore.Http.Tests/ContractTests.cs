@@ -118,9 +118,9 @@ public sealed class ContractTests
     public void Answer_MayHaveUnknownMembers_AndLackOptionalOnes()
     {
         var status = ContractJson.Read<StatusAnswer>(
-            """{"later":[{"a":1}],"datacenter":"dc1","storeId":null,"epoch":1,"datacenters":[],"links":[],"buckets":[]}"""u8);
+            """{"later":[{"a":1}],"datacenter":"dc1","storeId":null,"epoch":1,"datacenters":[],"links":[],"buckets":[],"ready":true,"reasons":[]}"""u8);
 
-        Assert.Equal(("dc1", null, null), (status.Datacenter, status.Ready, status.Reasons));
+        Assert.Equal(("dc1", null, null), (status.Datacenter, status.Engine, status.Silo));
     }
 
     [Theory]

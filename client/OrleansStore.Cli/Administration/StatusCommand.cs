@@ -112,7 +112,7 @@ internal sealed class StatusCommand : CliCommand
     {
         // Hung disks can keep the reports of the silos from arriving, so the endpoints' own reasons count too.
         var own = found.Select(static each => each.Status).OfType<StatusAnswer>()
-            .Select(static status => new SiloView(status.Datacenter, status.Silo, status.Reasons ?? [], Protection: null));
+            .Select(static status => new SiloView(status.Datacenter, status.Silo, status.Reasons, Protection: null));
         var silos = SiloView.Collect(found).Concat(own).ToList();
         var stalls = silos.SelectMany(static silo => silo.Reasons, static (silo, reason) => (silo.Datacenter, Reason: reason))
             .Where(static each => each.Reason.Code == "storage-stalled").ToList();

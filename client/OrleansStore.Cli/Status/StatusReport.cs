@@ -41,7 +41,7 @@ internal static class StatusReport
     }
 
     private static DatacenterView ToView(string endpoint, StatusAnswer status, bool withBuckets) => new(
-        endpoint, status.Datacenter, status.StoreId, status.Epoch, status.Ready, status.Ready is null ? null : status.Reasons ?? [], status.Buckets.Count,
+        endpoint, status.Datacenter, status.StoreId, status.Epoch, status.Ready, status.Reasons, status.Buckets.Count,
         status.LedCount(), status.PrimaryCount(), status.States(),
         status.Links.Select(static link => new LinkView(link.Peer, link.State, link.Reason, link.RoundTripMs, link.SkewMs, link.QueuedBytes)),
         status.Keyspaces?.Select(static each => new KeyspaceView(

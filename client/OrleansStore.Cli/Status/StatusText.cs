@@ -55,14 +55,14 @@ internal static class StatusText
     /// <summary>Returns a one-line summary, for <c>--watch</c> without a terminal.</summary>
     public static string Line(IReadOnlyList<EndpointStatus> endpoints) => string.Join("; ", endpoints.Select(endpoint => endpoint.Status is { } status
         ? $"{status.Name()} leads {status.LedCount()} of {status.Buckets.Count}, "
-            + $"links {status.Links.Count(link => link.State == "up")}/{status.Links.Count} up{(status.Ready == false ? ", not ready" : "")}"
+            + $"links {status.Links.Count(link => link.State == "up")}/{status.Links.Count} up{(status.Ready ? "" : ", not ready")}"
         : $"{endpoint.Origin} {endpoint.Problem}"));
 
     private static IEnumerable<string> Reasons(List<StatusAnswer> known, List<SiloView> silos)
     {
         var unreported = known.Where(status => !silos.Exists(silo => silo.Datacenter == status.Datacenter && silo.HasReported));
         return silos.SelectMany(silo => silo.Reasons.Select(reason => Describe(silo.Name, reason)))
-            .Concat(unreported.SelectMany(status => (status.Reasons ?? []).Select(reason => Describe(status.Name(), reason))))
+            .Concat(unreported.SelectMany(status => status.Reasons.Select(reason => Describe(status.Name(), reason))))
             .Distinct();
 
         // Every datacenter reports the same differences, so they are shown once.

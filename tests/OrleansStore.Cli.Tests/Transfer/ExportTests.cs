@@ -9,7 +9,7 @@ namespace OrleansStore.Cli.Tests.Transfer;
 public sealed class ExportTests
 {
     private const string Survivor = """
-        {"datacenter":"dc1","storeId":"1","epoch":1,"buckets":[],
+        {"datacenter":"dc1","storeId":"1","epoch":1,"buckets":[],"ready":true,"reasons":[],
          "datacenters":[{"id":1,"name":"dc1","weight":1},{"id":2,"name":"dc2","weight":1},{"id":3,"name":"dc3","weight":1}],
          "links":[{"peer":"dc2","state":"down","reason":"reset","roundTripMs":null,"skewMs":null,"queuedBytes":0,"refused":0,"sentBytes":0,"receivedBytes":0},
                   {"peer":"dc3","state":"STATE","reason":null,"roundTripMs":null,"skewMs":null,"queuedBytes":0,"refused":0,"sentBytes":0,"receivedBytes":0}]}
