@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.Records;
 
-/// <summary>Counts the effect of a selection on the stored records and their indexes, for <see cref="RecordTable.Add(RecordSweep)"/>. It takes no files.</summary>
+/// <summary>Counts the effect of a selection on the stored records and their indexes, before it is put in force. It takes no files.</summary>
 internal sealed class RecordSweep(RecordSelection selection)
 {
     public RecordSelection Selection => selection;

@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Admission;
