@@ -32,7 +32,7 @@ internal sealed class StateParts
         Effects = new StepEffects(settings, records);
         var indexes = new IndexTable(records);
         var claims = new ClaimTable(indexes);
-        var indexWriter = new IndexWriter(settings, journal, indexes, claims);
+        var indexWriter = new IndexWriter(indexes, claims, () => settings.BoundsWork, () => journal.IsOverrun);
         Writer = new RecordWriter(settings, journal, records, Outbox, Effects, indexWriter);
         Deduplicator = new Deduplicator(settings, journal, records, sessions, keys);
         Locks = new PreparedLocks(records, parts);

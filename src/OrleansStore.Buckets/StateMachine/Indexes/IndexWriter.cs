@@ -1,12 +1,15 @@
 using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Records;
-using OrleansStore.Buckets.StateMachine.Changes;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Buckets.StateMachine.Indexes;
 
 /// <summary>Makes the records of indexes follow every change of a document or a schema, in the command that makes it. It cannot fail.</summary>
-internal sealed class IndexWriter(BucketSettings settings, ChangeJournal journal, IndexTable table, ClaimTable claims)
+/// <param name="table">The records of indexes.</param>
+/// <param name="claims">The claims.</param>
+/// <param name="boundsWork">Returns whether the feature level limits the entries that a command removes.</param>
+/// <param name="isOverrun">Returns whether the changes of all buckets exceed their budget. It affects no result.</param>
+internal sealed class IndexWriter(IndexTable table, ClaimTable claims, Func<bool> boundsWork, Func<bool> isOverrun)
 {
     // A sweep needs memory for each document, and makes the next flush read all entries, so it pays off only for documents with many.
     private const int MinSweptEntries = 32;
@@ -15,7 +18,7 @@ internal sealed class IndexWriter(BucketSettings settings, ChangeJournal journal
     private long _work;
 
     /// <summary>Whether the command has done so much that it must leave the removal of further documents to later commands.</summary>
-    public bool IsExhausted => settings.BoundsWork && _work >= IndexLimits.MaxStepWork;
+    public bool IsExhausted => boundsWork() && _work >= IndexLimits.MaxStepWork;
 
     /// <summary>Reads a schema record. Returns null, and perhaps a reason, if buckets have nothing to enforce for it.</summary>
     public static CollectionSchema? TryParse(ReadOnlyMemory<byte> value, out string? problem)
@@ -64,7 +67,7 @@ internal sealed class IndexWriter(BucketSettings settings, ChangeJournal journal
         IndexTable.MayConcern(key.Namespace, key.Bytes.Span) && table.FindCopy(CollectionName.OfDocument(key)) is { Builds.IsEmpty: false };
 
     /// <summary>Returns the <see cref="DocumentChange.Work"/> that counts against the limit of a command if it removes a record.</summary>
-    public long WorkOfRemoval(PackedRecord record) => settings.BoundsWork && new StoreKey(record.Namespace, record.Key) is var key && IsIndexed(key)
+    public long WorkOfRemoval(PackedRecord record) => boundsWork() && new StoreKey(record.Namespace, record.Key) is var key && IsIndexed(key)
         ? table.Compare(key, record.Value, after: null, isApplied: false)!.Work
         : 0;
 
@@ -88,7 +91,7 @@ internal sealed class IndexWriter(BucketSettings settings, ChangeJournal journal
     private void RemoveLost(DocumentChange change, bool isRemoved, WallTime now)
     {
         // The choice changes no result. It bounds the memory of the commands that cannot be divided, which include all those of level 9.
-        var sweeps = isRemoved && change.Lost.Count >= MinSweptEntries && (_work >= IndexLimits.MaxStepWork || (!settings.BoundsWork && journal.IsOverrun));
+        var sweeps = isRemoved && change.Lost.Count >= MinSweptEntries && (_work >= IndexLimits.MaxStepWork || (!boundsWork() && isOverrun()));
         if (sweeps)
         {
             table.BeginSweep(change.Copy, change.Key);

@@ -27,7 +27,7 @@ internal sealed class KeyspaceWriter(
             return new(plan.Bucket, callersId.Id, new WriteResult(WriteStatus.NotLeader, Revision.None));
         }
 
-        callersId = environment.LimitToSlots(callersId, plan.Split?.Grows ?? plan.Map.Grows);
+        callersId = RouterEnvironment.LimitToSlots(callersId, plan.Split?.Grows ?? plan.Map.Grows);
         using var clock = environment.StartClock(context, plan.Split is null ? cancellationToken : CancellationToken.None);
         await (plan.Keyspaces is { } keyspaces ? RefreshSizesAsync(keyspaces, context) : quotas.RefreshSizesAsync(plan.Transaction, context));
         try
@@ -49,7 +49,7 @@ internal sealed class KeyspaceWriter(
     public async ValueTask<StoreReply<WriteResult>> RecallAsync(WritePlan plan, RequestId id, RequestContext context, CancellationToken cancellationToken)
     {
         using var clock = environment.StartClock(context, cancellationToken);
-        var identity = environment.LimitToSlots(new(RequestScope.Of(context.Principal).Apply(id)), plan.Map.Grows);
+        var identity = RouterEnvironment.LimitToSlots(new(RequestScope.Of(context.Principal).Apply(id)), plan.Map.Grows);
         var result = plan.Split is { } split ? await formerResults.FindAsync(split, identity, context, clock) : null;
         return new(plan.Bucket, id, result ?? new WriteResult(WriteStatus.IdempotencyMismatch, Revision.None));
     }

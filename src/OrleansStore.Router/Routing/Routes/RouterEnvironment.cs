@@ -110,7 +110,7 @@ internal sealed class RouterEnvironment : IDisposable
 
     /// <summary>Lets an idempotency key hold only in the slots of its request, if the keyspace grows.</summary>
     /// <remarks>A bucket finds the result of an attempt in either form. Only requests that are routed by their keys may use this.</remarks>
-    public RequestIdentity LimitToSlots(RequestIdentity identity, bool grows) =>
+    public static RequestIdentity LimitToSlots(RequestIdentity identity, bool grows) =>
         grows && identity.Id.Form == RequestIdForm.Opaque ? identity with { IsPerSlot = true } : identity;
 
     /// <summary>Returns 48 bits of wall-clock time, followed by 16 random bits that break ties.</summary>

@@ -29,7 +29,9 @@ internal sealed class TransactionCoordinator(
         while (true)
         {
             // Use an idempotency key, because a session belongs to a single bucket.
-            var identity = callersId.Id == RequestId.None ? environment.LimitToSlots(new(environment.CreateRequestKey()), split.Grows) : callersId;
+            var identity = callersId.Id == RequestId.None
+                ? RouterEnvironment.LimitToSlots(new(environment.CreateRequestKey()), split.Grows)
+                : callersId;
             var result = await RunAsync(split, RequestScope.Of(context.Principal).Apply(identity), context, clock, cancellationToken);
             if (callersId.Id != RequestId.None || !split.Whole.IsReadOnly || !result.Steps.Any(static step => step.IsCompacted))
             {

@@ -88,7 +88,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         {
             var tracker = new OutcomeTracker(RequestScope.Of(context.Principal).Apply(id), firstSent, environment.Options)
             {
-                Slots = environment.LimitToSlots(new(id), routes.Map.Grows).IsPerSlot ? SlotSet.Of(SlotSet.NumberOf(key)) : null,
+                Slots = RouterEnvironment.LimitToSlots(new(id), routes.Map.Grows).IsPerSlot ? SlotSet.Of(SlotSet.NumberOf(key)) : null,
             };
             return routes.CallOwnerAsync(key, tracker, context, clock);
         }
@@ -148,7 +148,7 @@ internal sealed class BucketWriter(RouterEnvironment environment, KeyspaceRoutes
         }
 
         // No session is available, or the local clock or that of a former leader is off by minutes. An idempotency key contains no timestamp.
-        return await WriteWithIdAsync(write, environment.LimitToSlots(new(environment.CreateRequestKey()), routes.Map.Grows));
+        return await WriteWithIdAsync(write, RouterEnvironment.LimitToSlots(new(environment.CreateRequestKey()), routes.Map.Grows));
     }
 
     /// <summary>Sends a write until its result is final. It follows its keys through splits under the same id, whose result follows them too.</summary>
