@@ -28,6 +28,10 @@ public sealed class NinthReleaseTests : IDisposable
         """{"backup":"20270109T143808Z-2d4ed4f8-1799505351018004"}""",
         _ => _store.CheckAsync(Script, Facts, "--restored"));
 
+    // The import reports the unique index that had already failed in the exported store.
+    [ProgramFact(ReleasedStore.Python)]
+    public Task Export_IsImported() => _store.ImportAsync(_store.Embedded, _ => _store.CheckAsync(Script, Facts, "--imported"), exitCode: 1);
+
     private async Task OpenAsync(string archive, string facts, string flags)
     {
         await _store.UnpackSparseDataAsync(archive);

@@ -118,7 +118,7 @@ internal sealed class ReleasedStore : IDisposable
     }
 
     /// <summary>Imports the release's export into a new store.</summary>
-    public Task ImportAsync(string flags, Func<StoreClient, Task> check) => ServeAsync($"{flags} --buckets {Buckets}", async client =>
+    public Task ImportAsync(string flags, Func<StoreClient, Task> check, int exitCode = 0) => ServeAsync($"{flags} --buckets {Buckets}", async client =>
     {
         await using (var packed = new GZipStream(File.OpenRead(PathOf($"data-{_release}.ndjson.gz")), CompressionMode.Decompress))
         await using (var file = File.Create(_folder.Child("export.ndjson")))
@@ -127,7 +127,8 @@ internal sealed class ReleasedStore : IDisposable
         }
 
         var ostore = SiloBinary.Of("client/OrleansStore.Cli", "ostore");
-        await ProgramRun.SucceedAsync(_folder.Path, "dotnet", ostore, "import", "export.ndjson", "--endpoints", $"{Endpoint}", "--timeout", "60s");
+        await using var import = new ProgramRun(_folder.Path, "dotnet", ostore, "import", "export.ndjson", "--endpoints", $"{Endpoint}", "--timeout", "60s");
+        await import.ExpectAsync(exitCode, TimeSpan.FromMinutes(2));
         await check(client);
     });
 

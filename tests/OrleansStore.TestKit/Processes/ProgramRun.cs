@@ -23,8 +23,14 @@ internal sealed class ProgramRun : IAsyncDisposable
     public static async Task SucceedAsync(TimeSpan timeout, string folder, string program, params string[] arguments)
     {
         await using var run = new ProgramRun(folder, program, arguments);
-        await run._process.WaitForExitAsync().WaitAsync(timeout);
-        Assert.True(run._process.ExitCode == 0, string.Concat(await run._output));
+        await run.ExpectAsync(exitCode: 0, timeout);
+    }
+
+    /// <summary>Waits for the end, and fails the test with the output unless the program has this exit code.</summary>
+    public async Task ExpectAsync(int exitCode, TimeSpan timeout)
+    {
+        await _process.WaitForExitAsync().WaitAsync(timeout);
+        Assert.True(_process.ExitCode == exitCode, string.Concat(await _output));
     }
 
     public async ValueTask DisposeAsync()
