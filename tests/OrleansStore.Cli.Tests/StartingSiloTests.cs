@@ -17,7 +17,7 @@ public sealed class StartingSiloTests
     {
         using var folder = new TestFolder();
         var peers = new Dictionary<string, PeerEndpoint> { ["a"] = new("127.0.0.1", FreePorts.Take()), ["b"] = new("127.0.0.1", FreePorts.Take()) };
-        var options = new EmbeddedOptions { Datacenter = "a", Peers = peers, DataDirectory = folder.Child("a") };
+        var options = new EmbeddedOptions { Datacenter = "a", Peers = peers, DataDirectory = folder.Child("a"), BucketCount = 2 };
         var time = TimeProvider.System;
         await using var silo = new HostedDatacenter(await EmbeddedDatacenter.StartAsync(options, NullLoggerFactory.Instance, time), time);
         await silo.ServeHttpAsync();
