@@ -138,6 +138,12 @@ public sealed class Transaction
     /// <summary>The encoded tickets for unique values that a router has added; null for none. They are logged, but no part of the fingerprint.</summary>
     internal byte[]? Tickets => _rare?.Tickets;
 
+    /// <summary>The request that a router has planned this transaction for; null if the transaction is the request. It needs feature level 10.</summary>
+    internal Intent? Intent => _rare?.Intent;
+
+    /// <summary>Whether the puts only move jobs towards their deletion, so that they count as deletions at a limit. It needs feature level 10.</summary>
+    internal bool Drains => _rare?.Drains == true;
+
     /// <summary>Whether a guard compares the schema of a collection or the holders of a unique value.</summary>
     internal bool ComparesIndexes => IsExtended && Guards.Any(static guard => guard.Field is CompareField.Schema or CompareField.Holders);
 
@@ -181,9 +187,30 @@ public sealed class Transaction
     internal Transaction WithTickets(byte[]? tickets)
     {
         var copy = tickets == Tickets ? this : (Transaction)MemberwiseClone();
-        copy._rare = tickets == Tickets ? _rare : new RareMembers(Otherwise, tickets);
+        copy._rare = tickets == Tickets ? _rare : (_rare ?? new(Otherwise, Tickets: null)) with { Tickets = tickets };
         return copy;
     }
+
+    /// <summary>Returns the same transaction with another <see cref="Intent"/> and <see cref="Drains"/>.</summary>
+    internal Transaction WithPurpose(Intent? intent, bool drains)
+    {
+        if (ReferenceEquals(intent, Intent) && drains == Drains)
+        {
+            return this;
+        }
+
+        var copy = (Transaction)MemberwiseClone();
+        copy._rare = new RareMembers(Otherwise, Tickets, intent, drains);
+        return copy;
+    }
+
+    /// <summary>Returns the result as a bucket remembers it for the id of the request; null if a later plan of the request may still be applied.</summary>
+    internal WriteResult? ToRemembered(WriteResult result) => (Intent, result.Status) switch
+    {
+        (not null, WriteStatus.PreconditionFailed) => null,
+        ({ } intent, WriteStatus.Applied or WriteStatus.NotFound) => result with { Note = intent.Note },
+        _ => result,
+    };
 
     /// <summary>Whether it has operations, and all of them are in one namespace.</summary>
     internal bool IsWithin(NamespaceId space)
@@ -390,5 +417,5 @@ public sealed class Transaction
         }
     }
 
-    private sealed record RareMembers(ImmutableArray<Operation> Otherwise, byte[]? Tickets);
+    private sealed record RareMembers(ImmutableArray<Operation> Otherwise, byte[]? Tickets, Intent? Intent = null, bool Drains = false);
 }

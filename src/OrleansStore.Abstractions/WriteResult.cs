@@ -56,6 +56,9 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
     /// <summary>The encoded claims that a write needs, or the encoded result of a step on indexes. It never leaves the store.</summary>
     internal byte[]? IndexData { get => _rare.IndexData; init => _rare = value == IndexData ? _rare : _rare with { IndexData = value }; }
 
+    /// <summary>The <see cref="Intent.Note"/> of the plan that was applied, which may be that of an earlier attempt; null for other writes.</summary>
+    internal byte[]? Note { get => _rare.Note; init => _rare = value == Note ? _rare : _rare with { Note = value }; }
+
     /// <summary>Compares all members, the outcomes one by one.</summary>
     public bool Equals(WriteResult? other) =>
         other is not null &&
@@ -71,6 +74,7 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
         Ordered == other.Ordered &&
         Refusal == other.Refusal &&
         IndexData.AsSpan().SequenceEqual(other.IndexData) &&
+        Note.AsSpan().SequenceEqual(other.Note) &&
         Operations.AsSpan().SequenceEqual(other.Operations.AsSpan()) &&
         Steps.AsSpan().SequenceEqual(other.Steps.AsSpan());
 
@@ -97,5 +101,7 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
         public IndexRefusal? Refusal { get; init; }
 
         public byte[]? IndexData { get; init; }
+
+        public byte[]? Note { get; init; }
     }
 }

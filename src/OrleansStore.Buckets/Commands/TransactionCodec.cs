@@ -14,6 +14,7 @@ namespace OrleansStore.Buckets.Commands;
 ///               | guards | operations | operations of the second branch
 /// ordered       254 | steps (OrderedTransactionCodec)
 /// ranged        253 | as extended, with guards and operations as in RangedStepCodec
+/// with purpose  PurposeCodec | any of the above
 /// with tickets  251 | length 4, bytes (ClaimTicket) | any of the above, from feature level 9
 /// key           namespace 4 | length 2 (1..1,024) | bytes
 /// guard         kind 1 | key | RevisionIn, RevisionNotIn: count 1 (1..128), revisions 8 each
@@ -54,6 +55,7 @@ public static class TransactionCodec
     {
         ArgumentNullException.ThrowIfNull(transaction);
         var bytes = transaction.Tickets is { } tickets ? 1 + sizeof(uint) + tickets.Length : 0;
+        bytes += PurposeCodec.Measure(transaction);
         if (transaction.Ordered is { } ordered)
         {
             return bytes + 1 + OrderedTransactionCodec.Measure(ordered);
@@ -103,6 +105,7 @@ public static class TransactionCodec
             writer.Write(tickets);
         }
 
+        PurposeCodec.Write(ref writer, transaction);
         if (transaction.Ordered is { } ordered)
         {
             writer.Write(OrderedFlag);
@@ -149,11 +152,12 @@ public static class TransactionCodec
                 return Decode(bytes[reader.Offset..], isShare).WithTickets(tickets);
             }
 
+            var (intent, drains) = PurposeCodec.Read(ref reader, ref guardCount);
             if (guardCount == OrderedFlag)
             {
                 var ordered = OrderedTransactionCodec.Read(ref reader, bytes);
                 reader.RequireEnd();
-                return new Transaction(ordered);
+                return new Transaction(ordered).WithPurpose(intent, drains);
             }
 
             var (isExtended, isRanged) = (guardCount is ExtendedFlag or RangedFlag, guardCount == RangedFlag);
@@ -170,7 +174,7 @@ public static class TransactionCodec
             reader.Require(isShare || otherwiseCount == 0 || guardCount > 0, "guard count", guardCount);
             var transaction = Transaction.CreateShare(guards, operations, otherwise, isRanged);
             reader.Require(transaction.IsExtended == isExtended && transaction.UsesRanges == isRanged, "form for its content", isExtended ? 1 : 0);
-            return transaction;
+            return transaction.WithPurpose(intent, drains);
         }
         catch (ArgumentException e)
         {

@@ -28,9 +28,10 @@ public sealed class TransactionCommand : BucketCommand
     public Transaction Transaction { get; }
 
     /// <summary>The fingerprint that requests with the same id must share. It covers the guards and operations, but not the stamp or the identity.</summary>
-    /// <remarks>Nor does it cover the tickets, in which the attempts of a request differ.</remarks>
-    internal Fingerprint Content =>
-        Fingerprint.Of(_encoded.IsEmpty || Transaction.Tickets is not null ? TransactionCodec.Encode(Transaction.WithTickets(null)) : _encoded.Span);
+    /// <remarks>Nor does it cover the tickets, in which the attempts of a request differ. An intent replaces it.</remarks>
+    internal Fingerprint Content => Transaction.Intent is { } intent
+        ? new Fingerprint(intent.Content)
+        : Fingerprint.Of(_encoded.IsEmpty || Transaction.Tickets is not null ? TransactionCodec.Encode(Transaction.WithTickets(null)) : _encoded.Span);
 
     private static CommandKind KindOf(Transaction transaction)
     {

@@ -14,6 +14,7 @@ namespace OrleansStore.Buckets.Identity;
 ///                                | DuplicateValue, InvalidDocument: RefusalCodec, to the end
 ///                                | NeverApplied, LockLost, LockHeld, LeaseLimit, LeaseEnded, RangeTooLarge: nothing
 /// ordered  status 1, Applied or PreconditionFailed, plus 64 | revision 8 | OrderedAnswerCodec
+/// noted    254 | length 4 (0..1,800), note (Intent) | answer; from feature level 10
 /// </code>
 /// 128 is added to the status if the second branch of the transaction ran. The results of read steps are not stored; a retry reads them again.
 /// </remarks>
@@ -25,8 +26,9 @@ internal static class AnswerCodec
     private const int HeaderBytes = 9;
     private const byte ElseBranchFlag = 128;
     private const byte OrderedFlag = 64;
+    private const byte NoteFlag = 254;
 
-    public static int Measure(WriteResult answer) => HeaderBytes + answer.Status switch
+    public static int Measure(WriteResult answer) => HeaderBytes + (answer.Note is { } note ? 1 + sizeof(uint) + note.Length : 0) + answer.Status switch
     {
         _ when answer.Ordered is { } ordered => OrderedAnswerCodec.Measure(ordered),
         WriteStatus.PreconditionFailed or WriteStatus.OutOfRange or WriteStatus.NotANumber => 1,
@@ -39,6 +41,13 @@ internal static class AnswerCodec
     public static void Write(WriteResult answer, Span<byte> destination)
     {
         var writer = new SpanWriter(destination);
+        if (answer.Note is { } note)
+        {
+            writer.Write(NoteFlag);
+            writer.Write((uint)note.Length);
+            writer.Write(note);
+        }
+
         writer.Write((byte)((byte)answer.Status | (answer.Succeeded ? 0 : ElseBranchFlag) | (answer.Ordered is null ? 0 : OrderedFlag)));
         writer.Write(answer.Revision.Value);
         switch (answer.Status)
@@ -69,6 +78,17 @@ internal static class AnswerCodec
     public static WriteResult Read(ref SpanReader reader)
     {
         var mark = reader.ReadByte("status");
+        if (mark != NoteFlag)
+        {
+            return Read(ref reader, mark);
+        }
+
+        var note = reader.Take(reader.ReadLength("note length", 0, Intent.MaxNoteBytes), "note").ToArray();
+        return Read(ref reader, reader.ReadByte("status")) with { Note = note };
+    }
+
+    private static WriteResult Read(ref SpanReader reader, byte mark)
+    {
         if ((WriteStatus)(mark ^ OrderedFlag) is var ofOrdered and (WriteStatus.Applied or WriteStatus.PreconditionFailed))
         {
             return ReadOrdered(ref reader, ofOrdered);

@@ -92,6 +92,11 @@ public sealed class TransactionPart
     /// <summary>Without other buckets, this is the fingerprint of a write to one bucket.</summary>
     internal static Fingerprint ContentOf(Transaction transaction, BucketId[] others)
     {
+        if (transaction.Intent is { } intent)
+        {
+            return new Fingerprint(intent.Content);
+        }
+
         var steps = TransactionCodec.Encode(transaction.WithTickets(null));
         var content = new byte[steps.Length + (others.Length * sizeof(ulong))];
         steps.CopyTo(content, 0);

@@ -49,6 +49,9 @@ public static class FeatureLevels
     /// <summary>The level from which a bucket tells an abort that a restore has begun to delete its records.</summary>
     internal const ushort WholeAborts = BoundedWork;
 
+    /// <summary>The level from which a transaction can have an <see cref="Intent"/>, and can drain a queue at a full disk.</summary>
+    internal const ushort Intents = BoundedWork;
+
     /// <summary>The lowest level of a running store. A bucket is below it while it replays an old log, and until its leader is next awake.</summary>
     public const ushort Oldest = RequestSlots;
 

@@ -19,6 +19,7 @@ namespace OrleansStore.Service.Wire;
 ///           256 is added to the count of outcomes if the second branch of the transaction was performed
 /// ordered   status 1, Applied or PreconditionFailed, plus 128 | revision v | durable copies v | advice | OrderedResultCodec
 /// indexes   64 | length v, bytes: the needed claims, or the result of a step on indexes | write
+/// noted     65 | length v (0..1,800), note (Intent) | write; from feature level 10
 /// step      options 1: bit 0 a number follows, bit 1 there was more, bit 2 the result is compacted, others 0 | [number 8] | count v (0..1,000),
 ///             records (RecordCodec)
 /// outcome   status 1 | Applied, Rejected: write, of a status that fits
@@ -31,6 +32,7 @@ internal static class ResultCodec
     private const uint OtherwiseMark = 256;
     private const byte OrderedMark = 128;
     private const byte IndexDataMark = 64;
+    private const byte NoteMark = 65;
 
     public static void Write(ref WireWriter writer, WriteResult result)
     {
@@ -47,6 +49,11 @@ internal static class ResultCodec
         {
             writer.Byte(IndexDataMark);
             writer.Counted(data);
+        }
+        else if (result.Note is { } note)
+        {
+            writer.Byte(NoteMark);
+            writer.Counted(note);
         }
 
         writer.Byte((byte)((byte)result.Status | (result.Ordered is null ? 0 : OrderedMark)));
@@ -99,6 +106,13 @@ internal static class ResultCodec
 
     public static WriteResult ReadWrite(ref WireReader reader)
     {
+        if (reader.Rest is [NoteMark, ..])
+        {
+            _ = reader.Byte("mark of a note");
+            var note = reader.Counted("note", 0, Intent.MaxNoteBytes).ToArray();
+            return ReadPlainWrite(ref reader) with { Note = note };
+        }
+
         if (reader.Rest is not [IndexDataMark, ..])
         {
             return ReadPlainWrite(ref reader);

@@ -34,7 +34,7 @@ internal static class StateGrowth
     {
         foreach (var operation in transaction.AllOperations)
         {
-            if (Grows(state, operation))
+            if (Grows(state, operation) && !transaction.Drains)
             {
                 return true;
             }
@@ -49,7 +49,7 @@ internal static class StateGrowth
     {
         foreach (var operation in transaction.AllOperations)
         {
-            if (Stores(state, operation) && !IsBookkeeping(state, operation))
+            if (Stores(state, operation) && !IsBookkeeping(state, operation) && !transaction.Drains)
             {
                 return false;
             }

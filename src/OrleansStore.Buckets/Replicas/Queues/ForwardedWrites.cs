@@ -53,6 +53,12 @@ internal sealed class ForwardedWrites(ReplicaClock clock, Responder responder, T
             return false;
         }
 
+        // The failed guard may be that of another plan of the request.
+        if (command is TransactionCommand { Transaction: var decided } && decided.ToRemembered(result.Write!) is null)
+        {
+            return false;
+        }
+
         (token, request) = (waiting.Token, waiting.Request);
         return _waiting.Remove(id);
     }

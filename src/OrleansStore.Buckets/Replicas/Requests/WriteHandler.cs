@@ -107,9 +107,10 @@ internal sealed class WriteHandler(
     /// <summary>Rejects a write without the log, if a linearizable read could be served and no pending proposal could change the answer.</summary>
     private WriteResult? FindRejection(WriteRequest request)
     {
-        // A caller's own retries may arrive through other datacenters, and only a logged rejection is remembered.
-        if ((request.Transaction.Guards.IsEmpty && !request.Transaction.UsesLocks) || request.Transaction.HasOtherwise || request.RemembersRejection
-            || request.Identity.Id.Form == RequestIdForm.Opaque || proposals.Count > 0 || !reads.CanReadNow)
+        // A caller's own retries may arrive through other datacenters, and only a logged rejection is remembered. That of a plan never is.
+        var isRemembered = request.Transaction.Intent is null && (request.RemembersRejection || request.Identity.Id.Form == RequestIdForm.Opaque);
+        if ((request.Transaction.Guards.IsEmpty && !request.Transaction.UsesLocks) || request.Transaction.HasOtherwise || isRemembered
+            || proposals.Count > 0 || !reads.CanReadNow)
         {
             return null;
         }

@@ -175,9 +175,9 @@ internal sealed class PartVoter(
     private void Remember(TransactionPart part, WriteResult answer)
     {
         // An unknown lease is not final, because the router registers it and retries. The router presumes that rejection only for an ended lease.
-        if (answer.Status != WriteStatus.LeaseEnded || part.Presumed.Rejection is not null)
+        if ((answer.Status != WriteStatus.LeaseEnded || part.Presumed.Rejection is not null) && part.Transaction.ToRemembered(answer) is { } remembered)
         {
-            requests.Remember(part.Identity, part.Content, answer, SlotsOf(part));
+            requests.Remember(part.Identity, part.Content, remembered, SlotsOf(part));
         }
     }
 

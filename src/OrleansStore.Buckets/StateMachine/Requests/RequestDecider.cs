@@ -57,8 +57,10 @@ internal sealed class RequestDecider(
 
         // Rejections are remembered too, because a later attempt could find its guards true. An unknown lease and missing claims are the exceptions, because
         // the router provides them and retries.
-        if (command.Identity.Id.Form != RequestIdForm.None && answer.Status is not (WriteStatus.LeaseEnded or WriteStatus.ClaimsNeeded))
+        if (command.Identity.Id.Form != RequestIdForm.None && answer.Status is not (WriteStatus.LeaseEnded or WriteStatus.ClaimsNeeded)
+            && command.Transaction.ToRemembered(answer) is { } remembered)
         {
+            answer = remembered;
             requests.Remember(command.Identity, command.Content, answer, requests.SlotsOf(command.Identity, command.Transaction));
         }
 

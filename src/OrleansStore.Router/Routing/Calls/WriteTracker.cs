@@ -84,7 +84,8 @@ internal sealed class WriteTracker : RequestTracker<WriteResult>
         : new WriteResult(wasThrottled ? WriteStatus.Throttled : WriteStatus.Unavailable, Revision.None) { RetryAfter = retryAfter };
 
     // A deletion that always adds a marker is refused like a put if there is no file, and waiting would not help.
-    private bool OnlyDeletes => _transaction.AllOperations.All(static step => step is { Kind: OperationKind.Delete, AlwaysMarks: false } or { IsRead: true });
+    private bool OnlyDeletes =>
+        _transaction.Drains || _transaction.AllOperations.All(static step => step is { Kind: OperationKind.Delete, AlwaysMarks: false } or { IsRead: true });
 
     private static WriteResult Unknown => new(WriteStatus.OutcomeUnknown, Revision.None);
 }

@@ -52,6 +52,11 @@ internal sealed class FormerResults(ParticipantCaller participants)
     private static WriteResult? Combine(SplitTransaction split, Remembered?[] answers)
     {
         var known = answers.OfType<Remembered>().ToList();
+        if (known.Find(static each => each.Result.Note is not null) is { } planned)
+        {
+            return planned.Result;
+        }
+
         if (known.Count(static each => each.IsApplied) == answers.Length)
         {
             // The changes have a revision if one bucket had them all.

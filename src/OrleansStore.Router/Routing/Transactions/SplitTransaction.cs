@@ -127,6 +127,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
             Operations = [.. outcomes],
             Steps = outcomes.Any(StepResult.IsGivenWith) ? Bound(steps) : [],
             DurableCopies = results.Min(static result => result.DurableCopies),
+            Note = Whole.Intent?.Note,
         };
     }
 
@@ -157,7 +158,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
             [.. operations.Select(place => whole.Operations[place])],
             whole.HasOtherwise ? [.. otherwise.Select(place => whole.Otherwise[place])] : default,
             whole.UsesRanges || whole.AllOperations.Any(static step => step.Kind == OperationKind.DeleteRange));
-        return new TransactionShare(map, bucket, steps, guards, operations, otherwise);
+        return new TransactionShare(map, bucket, steps.WithPurpose(whole.Intent, whole.Drains), guards, operations, otherwise);
     }
 
     // Apply the read limits, which each share already meets, to the whole result.

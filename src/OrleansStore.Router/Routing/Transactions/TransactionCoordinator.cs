@@ -20,7 +20,7 @@ internal sealed class TransactionCoordinator(
     {
         // A caller may later query the outcome of its own id, so such a transaction must go through the logs. Only votes can choose a branch, and
         // only locks can keep the records of indexes unchanged, because those have no history.
-        if (split.Whole is { IsReadOnly: true, HasOtherwise: false, ComparesIndexes: false } && callersId.Id.Form != RequestIdForm.Opaque
+        if (split.Whole is { IsReadOnly: true, HasOtherwise: false, ComparesIndexes: false, Intent: null } && callersId.Id.Form != RequestIdForm.Opaque
             && await ReadAsync(split, context, clock) is { } read)
         {
             return (callersId.Id, read);

@@ -250,6 +250,12 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             return split.Explain(other, votes[other].Result);
         }
 
+        // An earlier plan of the request may have had other steps and buckets. Any bucket that remembers it has its whole answer.
+        if (Array.FindIndex(votes, static vote => IsDone(vote) && vote.Result.Note is not null) is >= 0 and var planned)
+        {
+            return votes[planned].Result;
+        }
+
         if (Array.Exists(votes, IsDone))
         {
             var revision = split.OnlyWriter is { } writer ? votes[writer].Result.Revision : Revision.None;
