@@ -1,4 +1,5 @@
 using OrleansStore.Client;
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Queues.Workers;
 
 namespace OrleansStore.Queues;
@@ -25,6 +26,9 @@ public sealed class Job<T>
 
     /// <summary>When the job was enqueued, by the clock of that caller.</summary>
     public DateTimeOffset EnqueuedAt => _claim.Job.EnqueuedAt;
+
+    /// <summary>The time of the schedule that this job is for, however late it runs; null if no schedule has added it.</summary>
+    public DateTimeOffset? ScheduledFor => _claim.Job.ScheduledFor is { } time ? QueueKeys.ToDate(time) : null;
 
     /// <summary>Completes the job in a transaction. The writes happen exactly once, however often the job is attempted.</summary>
     /// <param name="work">Reads and writes, as in <c>TransactAsync</c> on the store of the queue. It may run again, so it must have no other effects.</param>

@@ -157,7 +157,8 @@ public sealed class JobQueue<T>
         ? new(state, cursor is "" ? null : cursor, limit)
         : throw new ArgumentOutOfRangeException(nameof(limit), limit, $"The limit is from 1 to {ScanRequest.MaxLimit}.");
 
-    private static JobSchedule ToSchedule(ScheduleEntry entry) => new(entry.Id, entry.Cron, entry.Zone, entry.Every, QueueKeys.ToDate(entry.Next));
+    private static JobSchedule ToSchedule(ScheduleEntry entry) =>
+        new(entry.Id, entry.Cron, entry.Zone, entry.Every, QueueKeys.ToDate(entry.Next)) { Error = entry.Error };
 
     private Worker WorkerOf(Func<Job<T>, CancellationToken, Task> handler, WorkerOptions options)
     {

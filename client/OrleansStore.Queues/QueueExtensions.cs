@@ -21,7 +21,7 @@ public static class QueueExtensions
     /// <param name="store">The store, or a keyspace or namespace of it.</param>
     /// <param name="name">At most 128 bytes without <c>/@</c>. A name with a <c>{partition key}</c> keeps the queue in one bucket.</param>
     /// <param name="typeInfo">The JSON contract of the values.</param>
-    /// <param name="clock">The clock for the times of jobs and for all waits; null for that of the system.</param>
+    /// <param name="clock">The clock of a test, which only a store for tests obeys; null for the real time.</param>
     /// <exception cref="ArgumentException">The name is invalid.</exception>
     public static JobQueue<T> Queue<T>(this IStore store, string name, JsonTypeInfo<T> typeInfo, TimeProvider? clock = null)
     {

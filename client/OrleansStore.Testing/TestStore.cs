@@ -142,7 +142,14 @@ public sealed class TestStore : IAsyncDisposable
         // The first start is mostly compilation, so the datacenter and the web server start on different threads.
         await Task.Yield();
         return await StoreDatacenter.StartAsync(
-            new DatacenterOptions { Datacenter = Datacenter, Datacenters = [Datacenter], DataDirectory = "/memory", BucketCount = BucketCount },
+            new DatacenterOptions
+            {
+                Datacenter = Datacenter,
+                Datacenters = [Datacenter],
+                DataDirectory = "/memory",
+                BucketCount = BucketCount,
+                Router = new() { AllowsTestTime = true },
+            },
             static _ => Task.FromResult<IPeerTransport>(new NoPeers()),
             new OpenGate(),
             new DatacenterEnvironment(clock, loggers.CreateLogger($"OrleansStore.{Datacenter}")) { Files = new MemoryFileSystem() });

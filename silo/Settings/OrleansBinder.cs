@@ -127,6 +127,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 Storage = facts.Storage,
                 Blocks = facts.Blocks,
                 Backup = facts.Backup,
+                Router = facts.Router,
                 Encryption = facts.Encryption,
             },
         };

@@ -128,6 +128,8 @@ internal static class SettingDefinitions
         "EncryptionKeyCommand", "COMMAND", "Like --encryption-key-file, but with a shell command that prints the master key within 30 s.");
     public static readonly SettingDefinition AllowPlaintext = new(
         "AllowPlaintext", string.Empty, "Let an empty silo without a master key join an encrypted store, in order to turn encryption off.");
+    public static readonly SettingDefinition AllowTestTime = new(
+        "AllowTestTime", string.Empty, "Let a request on a queue replace the time of the store, as a test with a fake clock does. Never use it in production.");
     public static readonly SettingDefinition Blocks = new(
         "Blocks",
         "DIR,…",
@@ -210,6 +212,6 @@ internal static class SettingDefinitions
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold, CheckNetworks,
         Blocks, DiskReserve, MemoryLimit, WriteBuffer, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OidcIssuers, OidcAuthorities, OidcKeyFiles,
-        OtlpEndpoint, LogLevel, LogFormat, Config,
+        OtlpEndpoint, AllowTestTime, LogLevel, LogFormat, Config,
     ];
 }

@@ -77,6 +77,7 @@ internal sealed class SettingsBinder
             Access = AccessBinder.Bind(raw) with { Http = AccessBinder.ExposureOfFronts(raw, IsEncrypted) },
             Blocks = BlocksBinder.Bind(raw),
             Backup = BackupBinder.Bind(raw),
+            Router = new() { CountsQueues = true, AllowsTestTime = _values.Switch(SettingDefinitions.AllowTestTime) },
             Encryption = new EncryptionOptions
             {
                 KeyFile = _values.Text(SettingDefinitions.EncryptionKeyFile),
@@ -242,7 +243,7 @@ internal sealed class SettingsBinder
             Backup = _facts.Backup,
             Encryption = _facts.Encryption,
             Buckets = _facts.Buckets,
-            Router = new() { CountsQueues = true },
+            Router = _facts.Router,
         };
         return new EmbeddedSettings(engine, http);
     }

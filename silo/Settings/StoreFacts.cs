@@ -4,6 +4,7 @@ using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Routing;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Silo.Settings;
@@ -27,6 +28,9 @@ internal sealed record StoreFacts(
 
     /// <summary>The targets and keys of backups.</summary>
     public required BackupOptions Backup { get; init; }
+
+    /// <summary>The options of the routers.</summary>
+    public required RouterOptions Router { get; init; }
 
     /// <summary>The source of the master key.</summary>
     public required EncryptionOptions Encryption { get; init; }

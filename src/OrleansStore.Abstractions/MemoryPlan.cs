@@ -47,6 +47,9 @@ internal readonly record struct MemoryPlan(long LimitBytes)
     /// <summary>The sessions of one keyspace, with their unacknowledged results. New sessions open up to half of this.</summary>
     public long SessionBytes => LimitBytes / 16;
 
+    /// <summary>The keys of waiting jobs that the watches of queues have read ahead.</summary>
+    public long BacklogBytes => LimitBytes / 32;
+
     /// <summary>The nodes, instances and checks of the service registry.</summary>
     public long RegistryBytes => LimitBytes / 4;
 

@@ -131,4 +131,5 @@ internal static class ContractJson
 [JsonSerializable(typeof(SelectionBody)), JsonSerializable(typeof(SelectionAnswer)), JsonSerializable(typeof(QueueQuery)), JsonSerializable(typeof(JobsAnswer))]
 [JsonSerializable(typeof(QueuesAnswer)), JsonSerializable(typeof(QueueAnswer))]
 [JsonSerializable(typeof(ScheduleBody)), JsonSerializable(typeof(SchedulesAnswer))]
+[JsonSerializable(typeof(ClaimNote)), JsonSerializable(typeof(ScheduleNote))]
 internal sealed partial class ContractContext : JsonSerializerContext;

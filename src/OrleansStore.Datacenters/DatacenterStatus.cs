@@ -51,6 +51,9 @@ internal sealed class DatacenterStatus(
     /// <summary>The collections that need an operator. It is set together with <see cref="Files"/>.</summary>
     public IndexTroubles? Indexes { get; set; }
 
+    /// <summary>The time zones of schedules. It is set together with <see cref="Files"/>.</summary>
+    public TimeZones? Zones { get; set; }
+
     public ISplitControl? Splits { get; set; }
 
     ISiloControl IStoreStatusSource.Silos => Silos!;
@@ -119,6 +122,7 @@ internal sealed class DatacenterStatus(
             }
 
             readiness = Indexes?.AddTo(readiness) ?? readiness;
+            readiness = Zones?.AddTo(readiness) ?? readiness;
             readiness = access.AddTo(Files?.AddTo(readiness) ?? readiness);
             readiness = Protection?.AddTo(readiness) ?? readiness;
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;

@@ -113,6 +113,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _router.DefaultKeyspace.Environment.KnowsBuckets = !(Files.StartedEmpty && topology.DefaultGrows);
         Backups = new DatacenterBackups(options, environment, _router.DefaultKeyspace, _silo, Files.Runtime.EntriesPerJob / 2);
         status.Indexes = _router.DefaultKeyspace.Environment.Indexes;
+        status.Zones = _router.DefaultKeyspace.Environment.Zones;
         status.Backups = Backups.Service;
         status.Protection = new DatacenterProtection(options, environment, _encryption, _silo, Files);
         status.Protection.Start();

@@ -36,9 +36,10 @@ internal sealed class ReleasedStore : IDisposable
         }
     }
 
-    public string Orleans => $"--gateway-port {_port + 10} --silo-port {_port + 20}";
+    // Some released jobs are due in decades, so their checks replace the time.
+    public string Orleans => $"--gateway-port {_port + 10} --silo-port {_port + 20} --allow-test-time";
 
-    public string Embedded => $"--peer-port {_port + 10}";
+    public string Embedded => $"--peer-port {_port + 10} --allow-test-time";
 
     public Uri Endpoint => new($"http://127.0.0.1:{_port}");
 

@@ -1,4 +1,5 @@
 using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client.Interceptors;
 using OrleansStore.Client.Pipeline;
@@ -77,6 +78,11 @@ internal static class QueueLists
         {
             var page = await session.Store.CallQueueAsync<SchedulesAnswer>(new(QueueAction.ListSchedules, name, query), cancellationToken);
             page.Items.ToList().ForEach(output.Add);
+            foreach (var broken in page.Items.Where(static schedule => schedule.Error is not null))
+            {
+                session.Notify(TerminalText.Plain($"ostore: The schedule {broken.Id} cannot fire. {broken.Error}"));
+            }
+
             query = query with { Cursor = page.Next };
         }
         while (query.Cursor is not null);

@@ -1,7 +1,6 @@
 using OrleansStore.Client.Deletions;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
-using OrleansStore.Contract.Jobs;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
 
@@ -45,7 +44,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
             list.Return<T>(RunAsync(new ListCollections(list.Prefix, list.Start, list.Limit), static page => page.ToPage(), cancellationToken)),
         Request.VerifyIndex verify =>
             verify.Return<T>(RunAsync(new VerifyIndex(verify.Name, verify.Index, verify.Cursor), static page => page.ToDifferences(), cancellationToken)),
-        Request.Queue queue => queue.Return<T>(CallQueueAsync(queue.Call, cancellationToken)),
+        Request.Queue queue => queue.Return<T>(client.CallQueueAsync(queue.Call, cancellationToken)),
         _ => _coordination.ExecuteAsync(request, cancellationToken),
     };
 
@@ -71,12 +70,6 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
         (request, read),
         static (router, call, time) => router.ExecuteAsync(call.request, time),
         static (call, answer) => Attempt<TResult>.Answered(call.read(answer)),
-        timeout: null, cancellationToken: cancellationToken);
-
-    private ValueTask<byte[]> CallQueueAsync(QueueCall call, CancellationToken cancellationToken) => client.RunAsync(
-        (Message: new CallQueue((int)call.Action, call.Name, call.Schedule, QueueJson.Write(call.Body), client.Retries.CreateKey()), call.Wait),
-        static (router, queue, time) => router.ExecuteAsync(queue.Message, time + queue.Wait),
-        static (_, answer) => Attempt<byte[]>.Answered(answer.Body),
         timeout: null, cancellationToken: cancellationToken);
 
     private ValueTask<RecordCount> CountAsync(ScanOptions options, CancellationToken cancellationToken) => client.RunAsync(

@@ -1,4 +1,5 @@
 using OrleansStore.Client.Retries;
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Abstractions.Requests;
@@ -59,6 +60,17 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries, Writ
             (router, write, time) => router.ExecuteAsync(createRequest(write.Identity), time),
             (write, answer) => Verdicts.OfWrite(guardCount: 0, write.Id, read(answer)),
             left, seen: null, timeToLive: null, ticket, cancellationToken));
+
+    /// <summary>Runs an operation on a queue, and returns the body of its answer.</summary>
+    public ValueTask<byte[]> CallQueueAsync(QueueCall call, CancellationToken cancellationToken)
+    {
+        var message = new CallQueue((int)call.Action, call.Name, call.Schedule, QueueJson.Write(call.Body), retries.CreateKey());
+        return QueueRetries.RunAsync(_tickets, retries, call, (ticket, left) => RunAsync(
+            (Message: message, call.Wait, Ticket: ticket),
+            static (router, sent, time) => router.ExecuteAsync(sent.Message with { Identity = sent.Ticket?.Identity ?? default }, time + sent.Wait),
+            static (_, answer) => Attempt<byte[]>.Answered(answer.Body),
+            left, seen: null, timeToLive: null, ticket, cancellationToken), cancellationToken);
+    }
 
     /// <summary>Reads one page of a scan.</summary>
     public ValueTask<ScanAnswer> ReadPageAsync(ScanRequest request, CallOptions? options, TimeSpan? maxStaleness, CancellationToken cancellationToken) =>

@@ -70,8 +70,10 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
     };
 
-    private ValueTask<byte[]> CallQueueAsync(QueueCall call, CancellationToken cancellationToken) => environment.RunAsync(
-        new QueueHttpCall(call, environment.Retries.CreateKey()) { NewFeature = "queues", WorkTime = call.Wait }, timeout: null, cancellationToken);
+    private ValueTask<byte[]> CallQueueAsync(QueueCall call, CancellationToken cancellationToken) => QueueRetries.RunAsync(
+        _tickets, environment.Retries, call,
+        (ticket, left) => environment.RunAsync(new QueueHttpCall(call, ticket) { NewFeature = "queues", WorkTime = call.Wait }, left, cancellationToken),
+        cancellationToken);
 
     private ValueTask<WriteOutcome> CommitAsync(Request.Commit commit, CancellationToken cancellationToken)
     {

@@ -34,8 +34,16 @@ internal sealed class WriteTickets(RetryLoop retries)
     /// <param name="timeout">The timeout of the whole write; null for the client's default.</param>
     /// <param name="commit">Runs the write with an id and a timeout. It is called again only if no attempt of the first run was accepted.</param>
     /// <param name="transaction">The transaction whose key a failed outcome names; null for other writes.</param>
-    public async ValueTask<WriteOutcome> CommitAsync(
-        string? key, TimeSpan? timeout, Func<WriteTicket, TimeSpan, ValueTask<WriteOutcome>> commit, Transaction? transaction = null)
+    public ValueTask<WriteOutcome> CommitAsync(
+        string? key, TimeSpan? timeout, Func<WriteTicket, TimeSpan, ValueTask<WriteOutcome>> commit, Transaction? transaction = null) =>
+        RunAsync(key, timeout, commit, transaction, static (outcome, steps) => outcome.WithKeyOf(steps).ThrowIfOverflowed(steps));
+
+    /// <summary>Runs a write that has an answer of its own in the same way.</summary>
+    public ValueTask<T> RunAsync<T>(Func<WriteTicket, TimeSpan, ValueTask<T>> commit) =>
+        RunAsync(key: null, timeout: null, commit, transaction: null, static (answer, _) => answer);
+
+    private async ValueTask<T> RunAsync<T>(
+        string? key, TimeSpan? timeout, Func<WriteTicket, TimeSpan, ValueTask<T>> commit, Transaction? transaction, Func<T, Transaction, T> describe)
     {
         GeneratedKey.ThrowIfTooOld(key, retries.Time);
         var (started, limit) = (Now, timeout ?? retries.Options.Timeout);
@@ -45,7 +53,7 @@ internal sealed class WriteTickets(RetryLoop retries)
             try
             {
                 var outcome = await commit(ticket, left).ConfigureAwait(false);
-                return transaction is null ? outcome : outcome.WithKeyOf(transaction).ThrowIfOverflowed(transaction);
+                return transaction is null ? outcome : describe(outcome, transaction);
             }
             catch (OutcomeUnknownException unknown)
             {

@@ -36,9 +36,9 @@ internal sealed class JobValues<T>(JsonTypeInfo<T> typeInfo)
     }
 
     /// <exception cref="FormatException">The value does not fit the type.</exception>
-    public T Read(JsonElement value) => KnowsAMember(typeInfo, value) || KnowsAMember(_serializer.Contract, value)
-        ? _serializer.Deserialize(JsonMarshal.GetRawUtf8Value(value).ToArray())
-        : throw new FormatException($"The job has none of the members of {typeof(T).Name}, so it is of another type. Use one queue for each type.");
+    public T Read(JsonElement value) => JobShape.FindMismatch(typeInfo, value) is { } mismatch && JobShape.FindMismatch(_serializer.Contract, value) is not null
+        ? throw new FormatException(mismatch)
+        : _serializer.Deserialize(JsonMarshal.GetRawUtf8Value(value).ToArray());
 
     /// <summary>Reads the value of a listed job. A constructor or converter can throw anything, and one such job must not hide the others.</summary>
     /// <returns>The value, or the default; and the error of the job together with the reason why its value cannot be read.</returns>
@@ -52,18 +52,5 @@ internal sealed class JobValues<T>(JsonTypeInfo<T> typeInfo)
         {
             return (default, error?.Contains(failure.Message, StringComparison.Ordinal) == true ? error : $"{error} {failure.Message}".TrimStart());
         }
-    }
-
-    /// <summary>The serializer would make an empty object of a value whose members it all ignores. Names that begin with $ are its own.</summary>
-    private static bool KnowsAMember(JsonTypeInfo type, JsonElement value)
-    {
-        if (type is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } || value.ValueKind != JsonValueKind.Object)
-        {
-            return true;
-        }
-
-        var names = value.EnumerateObject().Select(static member => member.Name).Where(static name => !name.StartsWith('$'));
-        var comparison = type.Options.PropertyNameCaseInsensitive ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
-        return names.Any(name => type.Properties.Any(known => known.IsExtensionData || name.Equals(known.Name, comparison))) || !names.Any();
     }
 }

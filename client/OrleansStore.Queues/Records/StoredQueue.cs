@@ -25,18 +25,20 @@ internal sealed record StoredQueue(IStore Store, QueueKeys Keys, TimeProvider Cl
     public static string CreateToken() => QueueKeys.CreateToken(Interlocked.Increment(ref _jobs), RandomNumberGenerator.GetHexString(24, lowercase: true));
 
     public StoreKey CreateKey(DateTimeOffset due, string token) =>
-        QueueKeys.JobAt(Keys.Waiting, due, FormattableString.Invariant($"{Interlocked.Increment(ref _sequence):x8}"), token);
+        QueueKeys.JobAt(Keys.Waiting, QueueKeys.KeyStartOf(due, FormattableString.Invariant($"{Interlocked.Increment(ref _sequence):x8}")), token);
 
     public StoreKey ToView(StoreKey key) => StorePlace.Of(Store).Localize(key);
 
     public StoreKey ToKeyspace(StoreKey key) => StorePlace.Of(Store).Namespace?.Qualify(key) ?? key;
 
     /// <exception cref="ArgumentException">The server has refused an argument.</exception>
-    public async ValueTask<TAnswer> CallAsync<TAnswer>(QueueAction action, object body, CancellationToken cancellationToken, string schedule = "")
+    public async ValueTask<TAnswer> CallAsync<TAnswer>(
+        QueueAction action, object body, CancellationToken cancellationToken, string schedule = "", Action<StoreException>? interrupted = null)
     {
+        var call = new QueueCall(action, Keys.Name, body, schedule) { Interrupted = interrupted };
         try
         {
-            return await Store.CallQueueAsync<TAnswer>(new QueueCall(action, Keys.Name, body, schedule), cancellationToken).ConfigureAwait(false);
+            return await Store.CallQueueAsync<TAnswer>(call, cancellationToken).ConfigureAwait(false);
         }
         catch (StoreException error) when (error.Code == ErrorCode.BadRequest)
         {

@@ -51,7 +51,8 @@ internal sealed class Attempts(StoredQueue queue, WorkerOptions options, Func<Cl
         var (sentAt, hasJobs) = (queue.Clock.GetTimestamp(), false);
         try
         {
-            var answer = await queue.CallAsync<ClaimAnswer>(QueueAction.Claim, claim, cancellationToken).ConfigureAwait(false);
+            var answer = await queue.CallAsync<ClaimAnswer>(
+                QueueAction.Claim, claim, cancellationToken, interrupted: error => options.Logger.Interrupted(error, queue.Keys.Name)).ConfigureAwait(false);
             (_isAlone, hasJobs) = (answer.Alone, answer.Jobs.Count > 0);
             Interlocked.Add(ref _started, answer.Jobs.Count);
             QueueTelemetry.CountClaims(queue.Keys.Name, answer.Jobs.Count);

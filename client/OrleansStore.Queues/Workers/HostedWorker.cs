@@ -11,15 +11,6 @@ internal sealed class HostedWorker(Func<CancellationToken, Task> run, IHostAppli
     {
         // A host stops its services one after the other, and no worker should start jobs while another waits for its handlers.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lifetime?.ApplicationStopping ?? CancellationToken.None);
-        try
-        {
-            await run(stop.Token).ConfigureAwait(false);
-        }
-        catch (Exception) when (Environment.ExitCode == 0)
-        {
-            // The host stops because of the exception, but would report success to its supervisor.
-            Environment.ExitCode = 1;
-            throw;
-        }
+        await run(stop.Token).ConfigureAwait(false);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using OrleansStore.Client;
 using OrleansStore.Contract.Jobs;
 using OrleansStore.Queues.Records;
 
@@ -121,7 +122,8 @@ internal sealed class JobRunner(StoredQueue queue, WorkerOptions options, Func<C
             {
                 return "lost";
             }
-            catch (StoreException error) when (error.IsTransient && queue.Clock.GetElapsedTime(started) < options.VisibilityTimeout)
+            catch (StoreException error) when ((error.IsTransient || (error is OutcomeUnknownException && failure is not null))
+                && queue.Clock.GetElapsedTime(started) < options.VisibilityTimeout)
             {
                 await Task.Delay(StoredQueue.RetryDelay, queue.Clock).ConfigureAwait(false);
             }

@@ -32,20 +32,20 @@ internal sealed class Worker(StoredQueue queue, WorkerOptions options, JobRunner
         await Task.WhenAll([.. loops, attempts.EndAsync()]).ConfigureAwait(false);
     }
 
-    /// <summary>Makes one attempt at each job that is due by the clock of this process, and returns their number.</summary>
+    /// <summary>Makes one attempt at each job that is due now, and returns their number.</summary>
     public async Task<int> RunDueAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var (attempts, now) = (new Attempts(queue, options, claim => runner.RunAsync(claim, cancellationToken), static _ => false), queue.Now);
+        var attempts = new Attempts(queue, options, claim => runner.RunAsync(claim, cancellationToken), static _ => false);
         try
         {
             // The first claim also returns expired attempts to the queue, and fires schedules. Jobs that fail or are added later get later keys.
-            var answer = await attempts.ClaimAsync(new ClaimBody(Limit: 0, Now: now), cancellationToken).ConfigureAwait(false);
-            var last = answer.Due ? await FindLastDueAsync(now, cancellationToken).ConfigureAwait(false) : null;
+            var answer = await attempts.ClaimAsync(new ClaimBody(Limit: 0, Now: queue.OwnTime), cancellationToken).ConfigureAwait(false);
+            var last = answer.Due ? await FindLastDueAsync(answer.Now ?? queue.Now, cancellationToken).ConfigureAwait(false) : null;
             while (last is not null && (answer.Due || answer.Drain || answer.Jobs.Count > 0))
             {
                 await attempts.WaitForSlotAsync(cancellationToken).ConfigureAwait(false);
-                answer = await attempts.ClaimAsync(new ClaimBody(Through: last, Now: queue.Now), CancellationToken.None).ConfigureAwait(false);
+                answer = await attempts.ClaimAsync(new ClaimBody(Through: last, Now: queue.OwnTime), CancellationToken.None).ConfigureAwait(false);
                 await (answer.Drain ? attempts.DrainAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
             }
         }

@@ -14,9 +14,10 @@ namespace OrleansStore.Contract.Jobs;
 /// <param name="Error">Why the last attempt failed.</param>
 /// <param name="Lost">Whether the claim of the last attempt expired, so that the job may have ended its worker's process.</param>
 /// <param name="Claim">The terms of the running attempt.</param>
+/// <param name="ScheduledFor">The time of the schedule that has added the job.</param>
 internal sealed record JobRecord(
     [property: JsonConverter(typeof(RawJsonConverter))] JsonElement Value, string? Id = null, DateTimeOffset? EnqueuedAt = null, int? Attempts = null,
-    string? Trace = null, bool Reserves = false, string? Error = null, bool Lost = false, ClaimTerms? Claim = null)
+    string? Trace = null, bool Reserves = false, string? Error = null, bool Lost = false, ClaimTerms? Claim = null, WallTime? ScheduledFor = null)
 {
     private const int MaxTraceLength = 256;
 

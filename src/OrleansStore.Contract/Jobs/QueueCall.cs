@@ -49,13 +49,31 @@ internal sealed record QueueCall(QueueAction Action, string Name, object Body, s
     };
 
     /// <exception cref="MalformedJsonException">The body is invalid.</exception>
-    public static object ReadBody(QueueAction action, ReadOnlySpan<byte> json) =>
-        StrictBody.Read(json, QueueJson.Options.GetTypeInfo(BodyTypeOf(action)), QueueJson.MaxBodyDepth);
+    public static object ReadBody(QueueAction action, ReadOnlySpan<byte> json) => StrictBody.Read(
+        action == QueueAction.Fail ? QueueJson.ReplaceCutCharacters(json) : json, QueueJson.Options.GetTypeInfo(BodyTypeOf(action)), QueueJson.MaxBodyDepth);
+
+    /// <summary>Is told of each failure after which a client repeats a claim; null for nothing.</summary>
+    public Action<StoreException>? Interrupted { get; init; }
 
     public bool IsRead => Action <= QueueAction.ListSchedules;
 
     /// <summary>How long the server may hold the request in addition to its timeout.</summary>
     public TimeSpan Wait => (Body as ClaimBody)?.Wait ?? TimeSpan.Zero;
+
+    /// <summary>Whether a repetition must get the first outcome. The other calls change nothing, or only extend a claim.</summary>
+    public bool NeedsId => !IsRead && Action != QueueAction.Renew && Body is not ClaimBody { Limit: 0 };
+
+    /// <summary>The time that the caller wants in place of the store's; null for none.</summary>
+    public WallTime? Now => Body switch
+    {
+        ClaimBody claim => claim.Now,
+        ReceiptBody receipt => receipt.Now,
+        FailBody failure => failure.Now,
+        SelectionBody selection => selection.Now,
+        ScheduleBody schedule => schedule.Now,
+        QueueQuery query => query.Now,
+        _ => null,
+    };
 
     public string Method => IsRead ? "GET" : Action == QueueAction.PutSchedule ? "PUT" : Action == QueueAction.DeleteSchedule ? "DELETE" : "POST";
 

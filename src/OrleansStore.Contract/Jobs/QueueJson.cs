@@ -1,10 +1,12 @@
+using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
 
 namespace OrleansStore.Contract.Jobs;
 
 /// <summary>Reads and writes the bodies and records of queues, whose values can be nested more deeply than other bodies.</summary>
-internal static class QueueJson
+internal static partial class QueueJson
 {
     /// <summary>The deepest nesting of a request or a record.</summary>
     public const int MaxBodyDepth = 128;
@@ -18,6 +20,10 @@ internal static class QueueJson
     /// <exception cref="JsonException">The text is not such an answer.</exception>
     public static T Read<T>(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize(json, Options.GetTypeInfo<T>()) ?? throw new JsonException("The body is null.");
+
+    /// <summary>Replaces each part of a character with U+FFFD. A program leaves one if it cuts a message after a number of bytes or UTF-16 units.</summary>
+    public static byte[] ReplaceCutCharacters(ReadOnlySpan<byte> json) => Encoding.UTF8.GetBytes(
+        Escapes().Replace(Encoding.UTF8.GetString(json), static escape => escape.Groups["half"].Success ? "\uFFFD" : escape.Value));
 
     /// <summary>Reads a record that any program may have written. Returns null if it has another form.</summary>
     public static T? TryReadRecord<T>(ReadOnlySpan<byte> json)
@@ -34,4 +40,8 @@ internal static class QueueJson
             return null;
         }
     }
+
+    // An escaped backslash, a surrogate pair, or half of one.
+    [GeneratedRegex(@"\\\\|\\u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|(?<half>\\u[dD][89a-fA-F][0-9a-fA-F]{2})")]
+    private static partial Regex Escapes();
 }

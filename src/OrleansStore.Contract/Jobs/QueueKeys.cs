@@ -14,12 +14,14 @@ namespace OrleansStore.Contract.Jobs;
 /// </remarks>
 internal sealed class QueueKeys
 {
+    /// <summary>The number of consecutive jobs of one writer that share a group.</summary>
+    public const int GroupSize = 256;
+
     private const string Marker = "/@queue/";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fffffff'Z'";
     private const int TimeLength = 24;
     private const int TokenLength = 32;
     private const int GroupLength = 8;
-    private const int GroupSize = 256;
 
     private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789abcdef"u8);
 
@@ -49,11 +51,17 @@ internal sealed class QueueKeys
             ? name
             : null;
 
-    public static StoreKey JobAt(byte[] state, DateTimeOffset time, string unique, string token) =>
-        new(NamespaceId.Default, (byte[])[.. StartAt(state, time), .. Encoding.UTF8.GetBytes($"-{unique}{{{token[..GroupLength]}}}{token[GroupLength..]}")]);
+    /// <summary>Returns the part of a job's key between its state and its token.</summary>
+    public static string KeyStartOf(DateTimeOffset time, string unique) => $"{Format(time)}-{unique}";
+
+    public static StoreKey JobAt(byte[] state, string start, string token) =>
+        new(NamespaceId.Default, (byte[])[.. state, .. Encoding.UTF8.GetBytes($"{start}{{{token[..GroupLength]}}}{token[GroupLength..]}")]);
+
+    /// <summary>Returns a token with the group of another one.</summary>
+    public static string InGroupOf(string other, string token) => other[..GroupLength] + token[GroupLength..];
 
     /// <summary>Returns the bound between the jobs of a state whose times have come, and the later ones.</summary>
-    public static byte[] EndOfDue(byte[] state, WallTime now) => StartAt(state, ToDate(now + TimeSpan.FromMilliseconds(1)));
+    public static byte[] EndOfDue(byte[] state, WallTime now) => [.. state, .. Encoding.UTF8.GetBytes(Format(ToDate(now + TimeSpan.FromMilliseconds(1))))];
 
     /// <summary>Returns the time of a job's key. A key that another program wrote without a time is due at once.</summary>
     public static WallTime TimeOf(byte[] state, StoreKey key) => key.Bytes.Span[state.Length..] is { Length: >= TimeLength } rest
@@ -102,8 +110,7 @@ internal sealed class QueueKeys
             ? new StoreKey(NamespaceId.Default, (byte[])[.. All, .. rest])
             : null;
 
-    private static byte[] StartAt(byte[] state, DateTimeOffset time) =>
-        [.. state, .. Encoding.UTF8.GetBytes(time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture))];
+    private static string Format(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
     private static bool IsName(string name) => Encoding.UTF8.GetByteCount(name) is > 0 and <= QueueLimits.MaxNameBytes
         && !name.Contains("/@queue", StringComparison.Ordinal) && !name.Contains("/@doc", StringComparison.Ordinal);

@@ -11,6 +11,10 @@ internal static class QueueLimits
 
     public const int MaxValueBytes = 128 * 1024;
     public const int MaxBodyBytes = 2 * MaxValueBytes;
+
+    /// <summary>The largest body of a failure. Its error may quote a whole response, of which only the start is kept.</summary>
+    public const int MaxFailureBytes = 4 * 1024 * 1024;
+
     public const int MaxErrorLength = 2000;
     public const int MaxClaimedJobs = 100;
     public const int MaxSchedules = 1000;
@@ -19,6 +23,8 @@ internal static class QueueLimits
     public const int MaxPageBytes = 1024 * 1024;
 
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
+
+    public static int MaxBodyBytesOf(QueueAction action) => action == QueueAction.Fail ? MaxFailureBytes : MaxBodyBytes;
 
     /// <exception cref="StoreException">The value is too large.</exception>
     public static JsonElement CheckValue(JsonElement value) => JsonMarshal.GetRawUtf8Value(value).Length is > MaxValueBytes and var bytes

@@ -8,7 +8,7 @@ namespace OrleansStore.Contract.Jobs;
 /// <param name="Cron">A cron expression with five fields, or with six if the first is the second.</param>
 /// <param name="Zone">The IANA time zone of <c>cron</c>, such as <c>Europe/Paris</c>; UTC by default.</param>
 /// <param name="Every">The interval, from 1 s to 366 days.</param>
-/// <param name="Now">Replaces the server's clock, for tests.</param>
+/// <param name="Now">Replaces the time of a store for tests.</param>
 internal sealed record ScheduleBody(
     [property: JsonConverter(typeof(RawJsonConverter))] JsonElement Value, string? Cron = null, string? Zone = null, TimeSpan? Every = null,
     WallTime? Now = null);
@@ -20,9 +20,14 @@ internal sealed record ScheduleBody(
 /// <param name="Cron">The cron expression.</param>
 /// <param name="Zone">The time zone of <c>cron</c>; missing for UTC.</param>
 /// <param name="Every">The interval.</param>
+/// <param name="Local">The date and the time of day in the zone that <c>next</c> stands for. They stay if the rules of the zone change.</param>
+/// <param name="Error">Why this server cannot fire the schedule.</param>
 internal sealed record ScheduleEntry(
     string Id, [property: JsonConverter(typeof(RawJsonConverter))] JsonElement Value, WallTime Next, string? Cron = null, string? Zone = null,
-    TimeSpan? Every = null);
+    TimeSpan? Every = null, string? Local = null, string? Error = null);
+
+/// <summary>What a bucket remembers of the declaration of a schedule. This is a stored format.</summary>
+internal sealed record ScheduleNote(WallTime Next, string? Local = null);
 
 /// <summary>A page of schedules in the order of their ids.</summary>
 /// <param name="Items">The schedules.</param>

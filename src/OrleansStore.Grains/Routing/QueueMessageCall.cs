@@ -22,12 +22,13 @@ internal static class QueueMessageCall
         try
         {
             var action = (QueueAction)message.Action;
-            var body = message.Body.Length <= QueueLimits.MaxBodyBytes
+            var body = message.Body.Length <= QueueLimits.MaxBodyBytesOf(action)
                 ? QueueCall.ReadBody(action, message.Body)
-                : throw new StoreException(ErrorCode.ValueTooLarge, $"The request has more than {QueueLimits.MaxBodyBytes} bytes.");
+                : throw new StoreException(ErrorCode.ValueTooLarge, $"The request has more than {QueueLimits.MaxBodyBytesOf(action)} bytes.");
             var call = new QueueCall(action, message.Name, body, message.Schedule);
             var (store, context) = await enterAsync(timeout > call.Wait ? timeout - call.Wait : timeout);
-            var request = QueueRequests.Of(call, new RequestIdentity(RequestId.ForKey(message.IdempotencyKey)));
+            var identity = message.Identity == default ? new RequestIdentity(RequestId.ForKey(message.IdempotencyKey)) : message.Identity;
+            var request = QueueRequests.Of(call, identity);
             return new() { Result = new QueueMessage(QueueJson.Write(await store.ExecuteAsync(request, context, CancellationToken.None))) };
         }
         catch (MalformedJsonException mistake)

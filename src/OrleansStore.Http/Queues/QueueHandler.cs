@@ -23,7 +23,7 @@ internal sealed class QueueHandler(CancellationToken stopping)
         var segments = exchange.Target.Path[QueueCall.Root.Length..].ToString().Split('/');
         var body = QueueCall.BodyTypeOf(action) == typeof(QueueQuery)
             ? ReadQuery(exchange, action)
-            : QueueCall.ReadBody(action, await exchange.ReadBodyAsync(QueueLimits.MaxBodyBytes, hasIdentity: true));
+            : QueueCall.ReadBody(action, await exchange.ReadBodyAsync(QueueLimits.MaxBodyBytesOf(action), hasIdentity: true));
         var call = new QueueCall(
             action, segments.Length > 1 ? KeyText.Decode(segments[1], "name") : "", body, segments.Length > 3 ? KeyText.Decode(segments[3], "id") : "");
         var trace = exchange.Headers.TraceParent.ToString();

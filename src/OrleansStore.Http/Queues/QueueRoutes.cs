@@ -17,7 +17,7 @@ internal static class QueueRoutes
 
     private static readonly ApiParameter Name = new("name", "The name of the queue, percent-encoded, with `%2F` for each slash.", ApiLocation.Path);
     private static readonly ApiParameter Id = new("id", "The id of the schedule, percent-encoded.", ApiLocation.Path);
-    private static readonly ApiParameter Now = new("now", "Replaces the server's clock, for tests.", Schema: "'type':'string','format':'date-time'");
+    private static readonly ApiParameter Now = new("now", "Replaces the time of a store for tests.", Schema: "'type':'string','format':'date-time'");
 
     private static readonly ApiParameter State = new(
         "state", "`waiting` stands for `due` and `delayed`.",
@@ -33,8 +33,8 @@ internal static class QueueRoutes
             .With(Name, State, Limit, Cursor, Now).Returns<JobsAnswer>();
         Post(QueueAction.Enqueue, "enqueueJob", "Adds a job.").With(Idempotency).Returns<EnqueueAnswer>().Fails(QuotaExceeded)
             .WithDescription("Within a transaction, put `{\"value\":…}` under the key `NAME/@queue/waiting/TIME-UNIQUE` instead.");
-        Post(QueueAction.Claim, "claimJobs", "Starts attempts at due jobs.").Returns<ClaimAnswer>()
-            .WithDescription("Renew each claim before its `visibility` ends. If the answer is lost, its jobs run again after that time.");
+        Post(QueueAction.Claim, "claimJobs", "Starts attempts at due jobs.").With(Idempotency).Returns<ClaimAnswer>()
+            .WithDescription("Renew each claim before its `visibility` ends. If the answer is lost, a repetition with the same id gets the same jobs.");
         Post(QueueAction.Renew, "renewJob", "Extends the claim of a running job.").Returns<AttemptAnswer>().Fails(LockLost);
         Post(QueueAction.Complete, "completeJob", "Removes a running job.").With(Idempotency).Returns<AttemptAnswer>().Fails(LockLost)
             .WithDescription("Within a transaction, require that the receipt exists, and delete it. The other writes then happen exactly once.");
@@ -48,7 +48,7 @@ internal static class QueueRoutes
             .With(Name, Limit, Cursor).Returns<SchedulesAnswer>();
         api.Put(Schedule, "putSchedule", Handle(QueueAction.PutSchedule), "Creates or changes a recurring job.")
             .WithDescription("A schedule whose times are unchanged keeps its next one. Safe to repeat.")
-            .With(Name, Id).Body(typeof(ScheduleBody)).Returns<ScheduleEntry>().Fails(QuotaExceeded, OutcomeUnknown);
+            .With(Name, Id).With(Idempotency).Body(typeof(ScheduleBody)).Returns<ScheduleEntry>().Fails(QuotaExceeded, OutcomeUnknown);
         api.Delete(Schedule, "deleteSchedule", Handle(QueueAction.DeleteSchedule), "Ends a recurring job. The jobs that it has added stay.")
             .With(Name, Id).With(Idempotency).Returns<SelectionAnswer>().Fails(NotFound, OutcomeUnknown);
 

@@ -132,6 +132,9 @@ public static class ReadinessCodes
     /// <summary>Warns. The build or drop of an index is not making progress.</summary>
     public const string IndexStalled = "index-stalled";
 
+    /// <summary>Warns. A schedule of jobs cannot fire here, because this machine lacks its time zone.</summary>
+    public const string ZoneMissing = "zone-missing";
+
     /// <summary>Warns. Disk operations are overdue.</summary>
     public const string StorageSlow = "storage-slow";
 

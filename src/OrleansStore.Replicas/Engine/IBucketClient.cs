@@ -21,6 +21,9 @@ public interface IBucketClient
     /// <summary>The wall clock.</summary>
     WallTime Wall { get; }
 
+    /// <summary>Whether <see cref="Wall"/> differs from the clocks of most peers that have been measured.</summary>
+    internal bool IsClockOff => false;
+
     /// <inheritdoc cref="IMemberDirectory.FeatureFloor"/>
     internal ushort FeatureFloor => FeatureLevels.Supported;
 

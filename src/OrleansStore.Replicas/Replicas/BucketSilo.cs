@@ -122,6 +122,8 @@ public sealed class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, I
     // The first tick after the grace ends a call. The second tick allows for a late timer.
     TimeSpan? IBucketClient.MaxCallOverrun => PendingCalls.ReplyGrace + (2 * Options.Raft.TickInterval);
 
+    bool IBucketClient.IsClockOff => _parts.Cluster.ClockSkew is not null;
+
     TimeSpan IBucketClient.RoundTrip => _parts.Cluster.RoundTrip;
 
     TimeSpan IBucketClient.Distance => _parts.Cluster.Distances.Longest;

@@ -1,7 +1,5 @@
-using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
-using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Requests;
@@ -20,24 +18,6 @@ internal sealed class BucketTimeRequest(StoreKey key) : StoreRequest<WallTime>
     public override void RequireAccess(AccessCheck access) => access.FileRecords();
 
     /// <exception cref="StoreException">The bucket did not answer in time; transient.</exception>
-    public override async ValueTask<WallTime> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                var map = router.Map;
-                var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
-                var advanced = await router.BucketWriter.DeliverAsync(map, bucket, BucketSurvey.Advance, cancellationToken);
-                return advanced.Status == WriteStatus.Applied
-                    && await router.Statistics.ReadAsync(map, bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey
-                    ? survey.Time
-                    : throw new StoreException(ErrorCode.Unavailable, $"Bucket {bucket} did not report its time. Try again.", isTransient: true);
-            }
-            catch (BucketSplitException)
-            {
-                // The next plan knows the split.
-            }
-        }
-    }
+    public override ValueTask<WallTime> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
+        router.ReadBucketTimeAsync(key, cancellationToken);
 }

@@ -1,5 +1,7 @@
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Jobs;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Requests;
@@ -34,7 +36,9 @@ internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallT
     }
 
     public override ValueTask<StoreReply<OutcomeResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.BucketWriter.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
+        QueueKeys.NameOf(key) is { } queue
+            ? SettleInQueueAsync(router, new QueueKeys(queue), context, cancellationToken)
+            : router.BucketWriter.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
 
     public override StoreReply<OutcomeResult> Mask(StoreReply<OutcomeResult> result, KeyspaceRouter router, in RequestContext context) =>
         result.Result.Result is { Refusal: not null } refused
@@ -45,4 +49,27 @@ internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallT
 
     protected override StoreReply<OutcomeResult> Throttled(KeyspaceRouter router) =>
         new(router.BucketOf(key), requestId, new OutcomeResult(OutcomeStatus.Throttled));
+
+    /// <summary>A request on a queue is remembered at the key that it names, or else at its anchor.</summary>
+    private async ValueTask<StoreReply<OutcomeResult>> SettleInQueueAsync(
+        KeyspaceRouter router, QueueKeys queue, RequestContext context, CancellationToken cancellationToken)
+    {
+        var started = router.Now;
+        var reply = await router.BucketWriter.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
+        var outcome = reply.Result;
+        if (outcome.Status is OutcomeStatus.NeverApplied or OutcomeStatus.Expired)
+        {
+            var anchor = QueueIntent.AnchorOf(queue, requestId, context.Principal);
+            var atAnchor = await router.BucketWriter.GetOutcomeAsync(anchor, requestId, firstSent, context.After(router.Now - started), cancellationToken);
+            outcome = atAnchor.Result.Status == OutcomeStatus.NeverApplied ? outcome : atAnchor.Result;
+        }
+
+        // At feature level 9, a request has other ids, which only its content would reveal.
+        if (DerivedIds.IsReservation(outcome) || (outcome.Status == OutcomeStatus.NeverApplied && !router.Environment.KnowsIntents))
+        {
+            outcome = new OutcomeResult(OutcomeStatus.Expired);
+        }
+
+        return reply with { Result = QueueIntent.Explain(outcome) };
+    }
 }

@@ -85,6 +85,9 @@ public sealed record RouterOptions
     /// <summary>Whether the process counts the jobs of queues for its metrics. The hosts of servers set it.</summary>
     internal bool CountsQueues { get; init; }
 
+    /// <summary>Whether a request on a queue may replace the store's time. Only a store for tests sets it.</summary>
+    public bool AllowsTestTime { get; init; }
+
     /// <summary>
     /// The idle time after which the router retires a session. It is half of the buckets' limit, because their clocks may differ and a request may be in flight
     /// for <see cref="MaxTimeout"/>.

@@ -66,7 +66,7 @@ public sealed class QueueUpkeepTests
 
         var taken = store.Run(1, async () =>
         {
-            var (backlog, steps, count) = (new JobBacklog(keys, capacity: 4), new QueueSteps(queues, keys, KeyspaceQueues.Background, default), 0);
+            var (backlog, steps, count) = (new JobBacklog(keys, () => 4), new QueueSteps(queues, keys, KeyspaceQueues.Background, default), 0);
             var now = queues.Environment.Wall;
             for (var round = 0; round < 3; round++)
             {

@@ -43,14 +43,30 @@ public sealed class QueueRouteTests(LayerStore fixture) : IClassFixture<LayerSto
         var receipt = $$"""{"key":"{{(await OkAsync("claim", "")).GetProperty("jobs")[0].GetProperty("key")}}"}""";
 
         Assert.Equal(first, $"{await OkAsync("jobs", body, _name)}");
-        await OkAsync("cancel", receipt, _name);
-        await OkAsync("cancel", receipt, _name);
+        await OkAsync("cancel", receipt, $"cancel-{_name}");
+        await OkAsync("cancel", receipt, $"cancel-{_name}");
 
         Assert.Equal(HttpStatusCode.NotFound, (await SendAsync("cancel", receipt)).Status);
         Assert.Empty(await fixture.Client.DumpAsync(_name));
 
-        // A key that is used again for another job must not lose that.
-        Assert.NotEqual(first, $"{await OkAsync("jobs", """{"value":2}""", _name)}");
+        // A key that is used again for another job must not lose that silently.
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, (await SendAsync("jobs", """{"value":2}""", _name)).Status);
+    }
+
+    [Theory]
+    [InlineData("cut \\ud83d", "cut \ufffd")]
+    [InlineData("\\ude00 \\ud83d\\ude00 \\\\ud83d", "\ufffd \ud83d\ude00 \\ud83d")]
+    [InlineData("LONG", "LONG")]
+    public async Task Failure_IsRecorded_WhateverItsText(string sent, string stored)
+    {
+        await OkAsync("jobs", """{"value":1}""");
+        var key = (await OkAsync("claim", "")).GetProperty("jobs")[0].GetProperty("key");
+        sent = sent == "LONG" ? string.Concat(Enumerable.Repeat("\\u044f", 100_000)) : sent;
+
+        await OkAsync("fail", $$"""{"key":"{{key}}","error":"{{sent}}","permanent":true}""");
+
+        var error = (await OkAsync("jobs?state=dead")).GetProperty("items")[0].GetProperty("error").GetString();
+        Assert.Equal(stored == "LONG" ? new string('\u044f', 2000) : stored, error);
     }
 
     [Fact]

@@ -17,6 +17,9 @@ public sealed class ScheduleTests(LayerStore fixture) : IClassFixture<LayerStore
     [InlineData("* * * * * *", "America/Los_Angeles", "2015-11-01T08:59:58Z", "11-01 08:59, 11-01 09:00, 11-01 09:00")]
     [InlineData("0 0 * * *", "America/Santiago", "2024-09-06T12:00Z", "09-07 04:00, 09-08 04:00, 09-09 03:00")]
     [InlineData("45 1 * * *", "Australia/Lord_Howe", "2024-04-05T00:00Z", "04-05 14:45, 04-06 14:45, 04-07 15:15")]
+    [InlineData("30 1 * * *", "Europe/Dublin", "2025-10-25T12:00Z", "10-26 00:30, 10-27 01:30")]
+    [InlineData("0 0 12 ? * FRI#3", null, "2027-01-08T08:00Z", "01-15 12:00, 02-19 12:00")]
+    [InlineData("0 0 12 * * 1-5", null, "2027-01-08T13:00Z", "01-11 12:00, 01-12 12:00")]
     [InlineData(" 0\t7 * *  mon-FRI\n", null, "2027-01-08T08:00Z", "01-11 07:00, 01-12 07:00")]
     [InlineData("@daily", "UTC", "2028-02-28T08:00Z", "02-29 00:00, 03-01 00:00")]
     public async Task Cron_FiresOnceForEachTime(string cron, string? zone, string start, string expected)
@@ -57,6 +60,38 @@ public sealed class ScheduleTests(LayerStore fixture) : IClassFixture<LayerStore
         Assert.Equal((true, false), (await queue.UnscheduleAsync("tick"), await queue.UnscheduleAsync("tick")));
     }
 
+    [Theory]
+    [InlineData("0 7 * * *", "UTC", 1)]
+    [InlineData("0  7 * * *", null, 1)]
+    [InlineData("0 0 7 ? * SUN-SAT", "Etc/UTC", 1)]
+    [InlineData("0 7,19 * * *", null, 1)]
+    [InlineData("0 8 * * *", null, 0)]
+    public async Task Declaration_KeepsADueTime_IfItHasThatTimeToo(string cron, string? zone, int jobs)
+    {
+        var clock = new FakeTimeProvider(new DateTimeOffset(2030, 1, 5, 6, 0, 0, TimeSpan.Zero));
+        var queue = _store.Queue<int>("jobs", clock);
+        var due = (await queue.ScheduleAsync("tick", "0 7 * * *", 1)).Next;
+        clock.Advance(TimeSpan.FromMinutes(61));
+
+        await queue.ScheduleAsync("tick", cron, 1, zone);
+
+        List<DateTimeOffset?> times = [];
+        await queue.ProcessDueAsync(async (job, _) => times.Add(job.ScheduledFor));
+        Assert.Equal(Enumerable.Repeat<DateTimeOffset?>(due, jobs), times);
+    }
+
+    [Fact]
+    public async Task Declaration_RepairsATimeThatAWrongClockHasSet()
+    {
+        var clock = new FakeTimeProvider();
+        var (right, ahead) = (_store.Queue<int>("jobs", clock), _store.Queue<int>("jobs", new FakeTimeProvider(clock.Start.AddYears(1))));
+        await ahead.ScheduleAsync("cron", "0 * * * *", 1);
+        await ahead.ScheduleAsync("interval", TimeSpan.FromHours(1), 1);
+
+        Assert.Equal(clock.Start.AddHours(1), (await right.ScheduleAsync("cron", "0 * * * *", 1)).Next);
+        Assert.Equal(clock.Start.AddHours(1), (await right.ScheduleAsync("interval", TimeSpan.FromHours(1), 1)).Next);
+    }
+
     // In Bull, a delayed job that a handler had added did not run.
     [Fact]
     public async Task IdleWorker_RunsANewSchedule_AndTheDelayedJobThatItAdds()
@@ -80,6 +115,16 @@ public sealed class ScheduleTests(LayerStore fixture) : IClassFixture<LayerStore
     [InlineData("61 7 * * *", null, "Minutes")]
     [InlineData("0 0 30 2 *", null, "no time")]
     [InlineData("0 7 1 * MON", null, "both the day")]
+    [InlineData("0 12 * * ? *", null, "'0 12 * * ?'")]
+    [InlineData("cron(0 18 ? * MON-FRI *)", null, "'0 18 ? * MON-FRI'")]
+    [InlineData("0 12 * * * 2030", null, "year")]
+    [InlineData("0 0 12 * * ? *", null, "'0 0 12 * * ?'")]
+    [InlineData("0 0 12 ? * 2-6", null, "MON-FRI")]
+    [InlineData("0 12 ? * 6L", null, "names")]
+    [InlineData("? 12 * * *", null, "Only a day")]
+    [InlineData("CRON_TZ=Europe/Paris 0 7 * * *", null, "'zone'")]
+    [InlineData("0 7 * * * Europe/Paris", null, "'zone'")]
+    [InlineData("@every 1h", null, "'every'")]
     [InlineData("H 7 * * *", null, "cron")]
     [InlineData("0 7 * * *", "Europe/Atlantis", "time zone")]
     [InlineData("0 7 * * *", "europe/paris", "time zone")]

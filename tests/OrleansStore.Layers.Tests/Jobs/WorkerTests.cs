@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Contract.Jobs;
@@ -30,6 +31,37 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
         await Task.WhenAll(workers.Select(worker => worker.DisposeAsync().AsTask()));
         Assert.Equal(5, attempts);
         Assert.Empty(await _store.DumpAsync("shared/"));
+    }
+
+    [Fact]
+    public async Task Worker_RepeatsAClaimWhoseAnswersAreLost_SoItsJobsKeepTheirOnlyAttempt()
+    {
+        var name = $"{Guid.NewGuid():N}";
+        var logger = new LogRecorder<WorkerTests>();
+        await fixture.Client.Queue<int>(name).EnqueueManyAsync(Enumerable.Repeat(1, 20));
+
+        // The answers are lost until the client's timeout has passed once.
+        using var line = new LossyHandler(request => request.RequestUri!.AbsolutePath.EndsWith("/claim", StringComparison.Ordinal) && logger.Messages.IsEmpty);
+        var options = new StoreClientOptions { Endpoints = [fixture.Server.Address], Timeout = TimeSpan.FromSeconds(1) };
+        using var lossy = new HttpStore(options, line, new SplitMix64(1), TimeProvider.System, NullLogger<HttpStore>.Instance);
+        var runs = 0;
+
+        await using var worker = RunningWorker.Start(
+            lossy.Queue<int>(name), async (_, _) => Interlocked.Increment(ref runs), new() { MaxAttempts = 1, Concurrency = 20, Logger = logger });
+
+        await Until.TrueAsync("no job is left", async () => await fixture.Client.Queue<int>(name).GetStatisticsAsync() is { Waiting: 0, Running: 0 });
+        Assert.Equal((20, false), (runs, logger.Messages.IsEmpty));
+    }
+
+    [Fact]
+    public async Task Host_Throws_IfItsWorkerCannotStart()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(new Gate()).AddQueueWorker<int, GatedHandler>(_ => fixture.Client.InKeyspace("missing").Queue<int>("jobs"));
+
+        var failure = await Assert.ThrowsAsync<StoreException>(() => builder.Build().RunAsync());
+
+        Assert.Equal((ErrorCode.KeyspaceNotFound, 0), (failure.Code, Environment.ExitCode));
     }
 
     [Fact]
@@ -229,6 +261,21 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
         });
         listener.Start();
         return listener;
+    }
+
+    private sealed class LossyHandler(Func<HttpRequestMessage, bool> loses) : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = await base.SendAsync(request, cancellationToken);
+            if (!loses(request))
+            {
+                return response;
+            }
+
+            response.Dispose();
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, "The answer was lost.");
+        }
     }
 
     private sealed record Gate

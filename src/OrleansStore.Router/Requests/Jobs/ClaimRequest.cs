@@ -5,7 +5,7 @@ using OrleansStore.Service.Routing.Jobs;
 namespace OrleansStore.Service.Requests.Jobs;
 
 /// <summary>Starts attempts at due jobs, and waits for one if the caller allows that.</summary>
-internal sealed class ClaimRequest(QueueCall call) : QueueRequest(call, identity: default)
+internal sealed class ClaimRequest(QueueCall call, RequestIdentity identity) : QueueRequest(call, identity)
 {
     public override bool MayWaitLong => Call.Wait > TimeSpan.Zero;
 
@@ -14,16 +14,19 @@ internal sealed class ClaimRequest(QueueCall call) : QueueRequest(call, identity
     protected override async Task<object> RunAsync(QueueSteps steps, CancellationToken cancellationToken)
     {
         var claim = (ClaimBody)Call.Body;
-        _ = ClaimTerms.Of(claim, Router.Wall);
+        _ = ClaimTerms.Of(claim, WallTime.Zero);
         _ = StrictBody.CheckRange(Call.Wait, TimeSpan.Zero, QueueLimits.MaxWait, "/wait");
         if (claim.Limit is < 0 or > QueueLimits.MaxClaimedJobs)
         {
             throw new MalformedJsonException($"The value must be a whole number from 0 to {QueueLimits.MaxClaimedJobs}.", "/limit");
         }
 
+        var own = new JobClaim(claim, FindIntent());
         var answer = await (MayWaitLong
-            ? Router.QueueWatches.Open(Keys).ClaimAsync(claim, () => CreateSteps(cancellationToken), cancellationToken)
-            : JobDispatcher.For(Keys, claim).TryClaimAsync(steps, claim, claim.Now ?? Router.Wall));
-        return answer ?? new ClaimAnswer([]);
+            ? Router.QueueWatches.Open(Keys).ClaimAsync(own, () => CreateSteps(cancellationToken), cancellationToken)
+            : JobDispatcher.For(Keys, claim).TryClaimAsync(steps, own, await steps.ReadClockAsync()));
+
+        // An earlier attempt may have taken the jobs that this one has not found.
+        return answer is { Drain: false } ? answer : await own.RecallAsync(CreateSteps(cancellationToken)) ?? answer ?? new ClaimAnswer([]);
     }
 }

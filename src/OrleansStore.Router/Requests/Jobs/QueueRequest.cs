@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text;
 using OrleansStore.Contract.Jobs;
 using OrleansStore.Names;
 using OrleansStore.Service.Pipeline;
@@ -15,7 +16,11 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
 {
     private const int MaxRounds = 20;
 
+    // A program may pass a clock that only wraps that of its machine.
+    private static readonly TimeSpan MaxClockDifference = TimeSpan.FromMinutes(1);
+
     private RequestContext _context;
+    private bool _usesIntent;
 
     public sealed override string? OperationName => null;
 
@@ -29,9 +34,20 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
 
     protected KeyspaceRouter Router { get; private set; } = null!;
 
-    /// <summary>The same text for all attempts of one user's request with an id and the same content; null if it has no id.</summary>
-    protected string? Fingerprint => identity.Id.Form == RequestIdForm.None ? null : field ??= QueueKeys.TokenFrom(
-        [.. CoordinationSteps.BitsOf(identity.Id, _context.Principal), (byte)call.Action, .. Keys.All, .. QueueJson.Write(call.Body)]);
+    /// <summary>The token of a new job. It is the same in all attempts of a request with an id, and in the group of that request's anchor.</summary>
+    protected string NewToken => !HasId ? Router.Queues.CreateToken()
+        : _usesIntent ? QueueKeys.InGroupOf(QueueKeys.TokenOf(OwnAnchor), Fingerprint)
+        : Fingerprint;
+
+    private string Fingerprint => field ??= QueueKeys.TokenFrom([.. CoordinationSteps.BitsOf(identity.Id, _context.Principal), .. Content]);
+
+    private bool HasId => identity.Id.Form != RequestIdForm.None && call.NeedsId;
+
+    private bool Adds => call.Action is QueueAction.Enqueue or QueueAction.PutSchedule;
+
+    private byte[] Content => field ??= [(byte)call.Action, .. Keys.All, .. QueueJson.Write(call.Body)];
+
+    private StoreKey OwnAnchor => QueueIntent.AnchorOf(Keys, identity.Id, _context.Principal);
 
     public sealed override void RequireEntry(AccessCheck access) => access.Client();
 
@@ -49,7 +65,22 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
     {
         (Router, _context) = (router, context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal), Seen = null });
         var noted = call.Action == QueueAction.Claim ? router.QueueNames.NoteAsync(Keys.Name, context.Timeout / 10) : Task.CompletedTask;
-        var answer = await RunAsync(CreateSteps(cancellationToken), cancellationToken);
+        var steps = CreateSteps(cancellationToken);
+        if (HasId && !router.Environment.KnowsIntents && router.Status.NotReadyReason is not null)
+        {
+            // A new silo learns the feature level of the store before its first read succeeds.
+            _ = await steps.ReadAsync(OwnAnchor);
+        }
+
+        _usesIntent = HasId && router.Environment.KnowsIntents;
+        if (call.Now is { } given && await steps.ReadClockAsync() is var now && (given - now).Duration() > MaxClockDifference)
+        {
+            throw Invalid(
+                $"The request has the time {given}, but that of the store is {now}. Only a store for tests lets 'now' or a TimeProvider replace its time. "
+                + "Use TestStore, or start the server with --allow-test-time.");
+        }
+
+        var answer = await RunAsync(steps, cancellationToken);
         await noted;
         return answer;
     }
@@ -57,44 +88,51 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
     protected abstract Task<object> RunAsync(QueueSteps steps, CancellationToken cancellationToken);
 
     /// <summary>Returns steps whose timeout starts now.</summary>
-    protected QueueSteps CreateSteps(CancellationToken cancellationToken) => new(Router.Queues, Keys, _context, cancellationToken);
+    protected QueueSteps CreateSteps(CancellationToken cancellationToken) =>
+        new(Router.Queues, Keys, _context, cancellationToken) { TestTime = Router.Options.AllowsTestTime ? call.Now : null };
 
-    /// <summary>Makes a conditional change, and plans it again if its condition fails. Returns false if there is nothing to change.</summary>
-    /// <remarks>All attempts of a request with an id give their rounds the same ids, so a later attempt learns the outcome of an earlier one.</remarks>
+    /// <summary>Returns what lets the buckets remember this request; null if it has no id, or if the store is at feature level 9.</summary>
+    /// <param name="key">The key of the job that the request names; null for none.</param>
+    protected QueueIntent? FindIntent(StoreKey? key = null) =>
+        _usesIntent ? new(identity, [.. Content, .. Encoding.UTF8.GetBytes(call.Schedule)], key ?? OwnAnchor) : null;
+
+    /// <summary>Makes a conditional change, and plans it again if its condition fails. A repetition of a request with an id gets the first decision.</summary>
     /// <param name="steps">The queue.</param>
-    /// <param name="anchor">A key in a bucket that every plan changes.</param>
-    /// <param name="planAsync">Returns the change, or null for none.</param>
-    protected async Task<bool> ChangeOnceAsync(QueueSteps steps, StoreKey anchor, Func<Task<Transaction?>> planAsync)
+    /// <param name="key">The key of the job that the request names; null for none.</param>
+    /// <param name="planAsync">Returns the plan of a round, which is counted from 0.</param>
+    /// <param name="atLevel9">Returns the arguments for <see cref="DerivedIds"/>; null if that level ignores the id.</param>
+    /// <returns>The answer; null if the request has found nothing to change.</returns>
+    protected async Task<T?> DecideAsync<T>(
+        QueueSteps steps, StoreKey? key, Func<int, Task<Decision<T>>> planAsync, Func<(StoreKey Anchor, T Repeated)>? atLevel9)
+        where T : class
     {
-        for (var round = 0; round < MaxRounds; round++)
+        var derived = HasId && atLevel9 is not null ? new DerivedIds(Router.BucketWriter, identity, Fingerprint, key ?? OwnAnchor) : null;
+        if (_usesIntent || derived is null)
         {
-            var id = Fingerprint is null ? RequestId.None : RequestId.ForKey(FormattableString.Invariant($"job-{Fingerprint}-{round}"));
-            var adds = call.Action is QueueAction.Enqueue or QueueAction.PutSchedule;
-            WriteStatus? status = await planAsync() is { } change ? await steps.WriteAsync(change, adds, new RequestIdentity(id)) : null;
-            if (status is not (null or WriteStatus.IdempotencyMismatch))
+            var intent = FindIntent(key);
+            try
             {
-                if (status != WriteStatus.NeverApplied && QueueSteps.IsApplied(status.Value))
+                return await RepeatAsync<T>(async round =>
                 {
-                    return true;
-                }
+                    var plan = await planAsync(round);
+                    if (intent is not null)
+                    {
+                        return await intent.TryCommitAsync(steps, plan, Adds);
+                    }
 
-                continue;
+                    return plan.Write is null || QueueSteps.IsApplied((await steps.WriteAsync(plan.Write, Adds)).Status) ? plan : null;
+                });
             }
-
-            var earlier = Fingerprint is null ? OutcomeStatus.NeverApplied
-                : (await Router.Service.GetOutcomeAsync(anchor, id, firstSent: null, steps.Context, CancellationToken.None)).Result.Status;
-            if (earlier is OutcomeStatus.Applied || (status is null && earlier is OutcomeStatus.NeverApplied or OutcomeStatus.Expired))
+            catch (StoreException mismatch) when (mismatch.Code == ErrorCode.IdempotencyMismatch && derived is not null)
             {
-                return earlier == OutcomeStatus.Applied;
-            }
-
-            if (earlier is not (OutcomeStatus.Rejected or OutcomeStatus.NeverApplied))
-            {
-                throw RecordFailures.Of(WriteStatus.OutcomeUnknown);
+                // The first attempt may have been made before the upgrade was finalized.
             }
         }
 
-        throw RecordFailures.Of(WriteStatus.Throttled);
+        await derived.ReserveAsync(steps, hasTriedIntent: _usesIntent);
+        _usesIntent = false;
+        var (anchor, repeated) = atLevel9!();
+        return await RepeatAsync<T>(async round => await derived.TryCommitAsync(steps, anchor, round, await planAsync(round), Adds, repeated));
     }
 
     /// <summary>Returns the keys of the jobs in a state, which is <c>due</c>, <c>delayed</c>, <c>waiting</c>, <c>running</c> or <c>dead</c>.</summary>
@@ -126,4 +164,27 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
     protected static string CheckId(string id) => LayerName.IsId(id) ? id : throw Invalid(LayerName.InvalidId);
 
     protected static StoreException Invalid(string message) => new(ErrorCode.BadRequest, message);
+
+    private async Task<T?> RepeatAsync<T>(Func<int, Task<Decision<T>?>> tryCommitAsync)
+        where T : class
+    {
+        var round = 0;
+        try
+        {
+            for (; round < MaxRounds; round++)
+            {
+                if (await tryCommitAsync(round) is { } decided)
+                {
+                    return decided.Answer;
+                }
+            }
+
+            throw RecordFailures.Of(WriteStatus.Throttled);
+        }
+        catch (StoreException failure) when (failure.IsTransient && _usesIntent && round > 0)
+        {
+            // The failure of the earlier plan is not remembered, so a delayed copy of that plan could still find its condition true.
+            throw RecordFailures.Of(WriteStatus.OutcomeUnknown);
+        }
+    }
 }

@@ -15,7 +15,7 @@ internal static class QueueRequests
         QueueAction.ListQueues => new ListQueuesRequest(call.Name, (QueueQuery)call.Body),
         QueueAction.Count or QueueAction.ListJobs or QueueAction.ListSchedules => new ReadQueueRequest(call),
         QueueAction.Enqueue => new EnqueueRequest(call, identity, trace),
-        QueueAction.Claim => new ClaimRequest(call),
+        QueueAction.Claim => new ClaimRequest(call, identity),
         QueueAction.Renew or QueueAction.Complete or QueueAction.Fail or QueueAction.Release => new AttemptRequest(call, identity),
         QueueAction.Cancel or QueueAction.Retry or QueueAction.Reschedule => new SteerJobsRequest(call, identity),
         QueueAction.PutSchedule or QueueAction.DeleteSchedule => new ScheduleRequest(call, identity),

@@ -11,7 +11,7 @@ internal sealed class ReadQueueRequest(QueueCall call) : QueueRequest(call, iden
 
     protected override async Task<object> RunAsync(QueueSteps steps, CancellationToken cancellationToken)
     {
-        var now = Query.Now ?? Router.Wall;
+        var now = await steps.ReadClockAsync();
         if (Call.Action == QueueAction.Count)
         {
             return await QueueCounts.MeasureAsync(steps, now);
@@ -25,15 +25,19 @@ internal sealed class ReadQueueRequest(QueueCall call) : QueueRequest(call, iden
         var next = page.Next is { } key ? CursorAt(key.Span) : null;
         return Call.Action == QueueAction.ListJobs
             ? new JobsAnswer([.. page.Records.Select(record => Describe(new StoredJob(record), prefix, now))], next)
-            : new SchedulesAnswer([.. page.Records.Select(ScheduleFiring.Read).OfType<ScheduleEntry>()], next);
+            : new SchedulesAnswer([.. page.Records.Select(ScheduleFiring.Read).OfType<ScheduleEntry>().Select(Describe)], next);
     }
+
+    private ScheduleEntry Describe(ScheduleEntry entry) => ScheduleTimes.OfStored(entry, Router.Environment.Zones, out var error) is { } times
+        ? entry with { Next = times.Due }
+        : entry with { Error = error };
 
     private JobEntry Describe(StoredJob stored, byte[] prefix, WallTime now)
     {
         var at = prefix == Keys.Running ? stored.TermsOr(Keys, ClaimTerms.Default).Deadline : QueueKeys.TimeOf(prefix, stored.Key);
         var state = prefix == Keys.Running ? "running" : prefix == Keys.Dead ? "dead" : at <= now ? "due" : "delayed";
         return stored.Job is { } job
-            ? new JobEntry(stored.Key, stored.Token, state, at, stored.Attempts, job.Value, job.Id, job.EnqueuedAt, job.Error)
+            ? new JobEntry(stored.Key, stored.Token, state, at, stored.Attempts, job.Value, job.Id, job.EnqueuedAt, job.Error, job.ScheduledFor)
             : new JobEntry(
                 stored.Key, stored.Token, state, at, Attempts: 0, JsonElement.Parse($"\"{JsonEncodedText.Encode(stored.Record.GetText())}\""),
                 Error: "The record is not a job.");

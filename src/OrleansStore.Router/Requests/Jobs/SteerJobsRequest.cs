@@ -7,14 +7,13 @@ namespace OrleansStore.Service.Requests.Jobs;
 /// <summary>Cancels, retries or reschedules one job, or a page of those in a state. A retry is a rescheduling to now.</summary>
 internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity) : QueueRequest(call, identity)
 {
-    private const int PageSize = 256;
     private const string ForeignThrough = "The value of 'through' is from another selection.";
 
     private SelectionBody Body => (SelectionBody)Call.Body;
 
     protected override async Task<object> RunAsync(QueueSteps steps, CancellationToken cancellationToken)
     {
-        var (now, cursor) = Body.Through is { } through ? ReadThrough(through) : (Body.Now ?? Router.Wall, null);
+        var (now, cursor) = Body.Through is { } through ? ReadThrough(through) : (await steps.ReadClockAsync(), null);
         if ((Body is { Delay: null, At: null }) == (Call.Action == QueueAction.Reschedule))
         {
             throw Invalid("Rescheduling needs 'delay' or 'at', and no other request takes them.");
@@ -25,7 +24,7 @@ internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity)
         {
             { Key: { } key, Id: null, State: null, Through: null } => SteerAsync(steps, CheckKey(key), () => steps.ReadAsync(key), due),
             { Key: null, Id: { } id, State: null, Through: null } when Keys.Reservation(CheckId(id)) is var reservation =>
-                SteerAsync(steps, reservation, async () => await steps.FindHolderAsync(await steps.ReadAsync(reservation)), due),
+                SteerAsync(steps, reservation, async () => (await steps.FindHolderAsync(reservation)).Holder, due),
             { Key: null, Id: null, State: { } state } => SteerPageAsync(steps, state, cursor, now, due),
             _ => throw Invalid("Give one of 'key', 'id' and 'state'. Only 'state' goes with 'through'."),
         });
@@ -52,12 +51,16 @@ internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity)
         }
     }
 
-    private async Task<SelectionAnswer> SteerAsync(QueueSteps steps, StoreKey anchor, Func<ValueTask<StoreRecord?>> findAsync, WallTime due) =>
-        await ChangeOnceAsync(steps, anchor, async () => await findAsync() is not { } record
-            ? null
-            : JobMove.Join([Plan(steps, record, due) ?? throw Invalid("The record is not a job, so it can only be cancelled.")]))
-            ? new SelectionAnswer(1)
-            : throw new StoreException(ErrorCode.NotFound, "The queue has no such job. It may have started, moved or ended.");
+    private async Task<SelectionAnswer> SteerAsync(QueueSteps steps, StoreKey named, Func<ValueTask<StoreRecord?>> findAsync, WallTime due)
+    {
+        var one = new SelectionAnswer(1);
+        return await DecideAsync(steps, Body.Key, PlanAsync, () => (named, one))
+            ?? throw new StoreException(ErrorCode.NotFound, "The queue has no such job. It may have started, moved or ended.");
+
+        async Task<Decision<SelectionAnswer>> PlanAsync(int round) => await findAsync() is { } record
+            ? new(one, JobMove.Join([Plan(steps, record, due) ?? throw Invalid("The record is not a job, so it can only be cancelled.")]))
+            : new(Answer: null, Write: null, WriteStatus.NotFound);
+    }
 
     /// <summary>The pages go backwards, so the sequence of requests ends even if jobs keep arriving, or keep dying after their retry.</summary>
     /// <remarks>
@@ -68,18 +71,21 @@ internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity)
     {
         var (prefix, start, end) = RangeOf(state == "waiting" && Call.Action == QueueAction.Retry ? "delayed" : state, now);
         RequireMovable(prefix);
-        var scan = new ScanRequest(NamespaceId.Default, prefix, start, end, PageSize, QueueLimits.MaxPageBytes) { IsDescending = true };
-        if (cursor is not null)
-        {
-            var position = PositionOf(cursor, prefix) is { Length: <= StoreLimits.MaxKeyBytes } key ? key : throw Invalid(ForeignThrough);
-            scan = end is null || position.SequenceCompareTo(end) < 0 ? scan.ContinueAt(position) : scan;
-        }
-
-        var page = await steps.ScanAsync(scan);
+        var position = cursor is null ? null : PositionOf(cursor, prefix) is { Length: <= StoreLimits.MaxKeyBytes } key ? key : throw Invalid(ForeignThrough);
         var skipsMoved = prefix == Keys.Waiting && Call.Action != QueueAction.Cancel;
-        var records = page.Records.Where(record => !skipsMoved || QueueKeys.TimeOf(prefix, record.Key) != due);
-        var statuses = await steps.MoveAsync([.. records.Reverse().Select(record => Plan(steps, record, due)).OfType<JobMove>()]);
-        return new SelectionAnswer(statuses.Count(QueueSteps.IsApplied), page.Next is { } next ? WriteThrough(now, CursorAt(next.Span)) : null);
+        return (await DecideAsync<SelectionAnswer>(steps, key: null, PlanAsync, atLevel9: null))!;
+
+        // A page is one transaction. If a worker has moved one of its jobs meanwhile, the next round tries half as many.
+        async Task<Decision<SelectionAnswer>> PlanAsync(int round)
+        {
+            var limit = Math.Max(1, (StoreLimits.MaxOperations / (Call.Action == QueueAction.Cancel ? 2 : 3)) >> round);
+            var scan = new ScanRequest(NamespaceId.Default, prefix, start, end, limit, QueueLimits.MaxPageBytes) { IsDescending = true };
+            var page = await steps.ScanAsync(position is not null && (end is null || position.SequenceCompareTo(end) < 0) ? scan.ContinueAt(position) : scan);
+            var records = page.Records.Where(record => !skipsMoved || QueueKeys.TimeOf(prefix, record.Key) != due);
+            var moves = records.Reverse().Select(record => Plan(steps, record, due)).OfType<JobMove>().ToList();
+            var through = page.Next is { } next ? WriteThrough(now, CursorAt(next.Span)) : null;
+            return new(new SelectionAnswer(moves.Count, through), moves.Count > 0 ? JobMove.Join(moves) : null);
+        }
     }
 
     /// <summary>Returns null for a record that cannot run because it is not a job. A dead job gets all its attempts back.</summary>

@@ -7,10 +7,14 @@ namespace OrleansStore.Service.Routing.Jobs;
 /// Silos that serve the same queue would all claim its first jobs. So after a lost claim, a silo takes due jobs for a while in the order of their hashes,
 /// from a random point on. Safe for concurrent use.
 /// </remarks>
-internal sealed class JobBacklog(QueueKeys keys, int capacity)
+/// <param name="keys">The queue.</param>
+/// <param name="readCapacity">Returns how many jobs it may remember; at least 2.</param>
+internal sealed class JobBacklog(QueueKeys keys, Func<int> readCapacity)
 {
     /// <summary>How long an idle worker has to claim a job that was reported to it, before another worker is woken.</summary>
     public static readonly TimeSpan AnnouncementTime = TimeSpan.FromMilliseconds(500);
+
+    private const int MaxUntimed = 256;
 
     private static readonly TimeSpan ContentionTime = TimeSpan.FromSeconds(2);
 
@@ -30,7 +34,19 @@ internal sealed class JobBacklog(QueueKeys keys, int capacity)
     {
         lock (_lock)
         {
-            if (!(candidate.Key >= _horizon) && _candidates.Add(candidate) && _candidates.Count > capacity)
+            if (!(candidate.Key >= _horizon) && _candidates.Add(candidate))
+            {
+                Shrink();
+            }
+        }
+    }
+
+    /// <summary>Forgets the latest jobs beyond the capacity.</summary>
+    public void Shrink()
+    {
+        lock (_lock)
+        {
+            for (var capacity = readCapacity(); _candidates.Count > capacity;)
             {
                 LowerHorizon(_candidates.Max!.Key);
                 _candidates.Remove(_candidates.Max);
@@ -51,6 +67,7 @@ internal sealed class JobBacklog(QueueKeys keys, int capacity)
     public async ValueTask<bool> FillAsync(QueueSteps steps)
     {
         ReadOnlyMemory<byte> start;
+        var capacity = readCapacity();
         lock (_lock)
         {
             if (_isScanning || _horizon is not { } horizon || _candidates.Count >= capacity / 2)
@@ -103,10 +120,19 @@ internal sealed class JobBacklog(QueueKeys keys, int capacity)
                 due = due.OrderBy(each => unchecked(each.Hash - start));
             }
 
-            var bytes = 0;
-            var taken = due.Take(limit).TakeWhile((each, index) => (bytes += each.Bytes) <= QueueLimits.MaxPageBytes || index == 0).ToList();
-            taken.ForEach(each => _candidates.Remove(each));
-            return taken;
+            return TakePage(due, limit);
+        }
+    }
+
+    /// <summary>Removes and returns the first jobs whose keys have no time, unless one claim can take all due jobs anyway.</summary>
+    /// <remarks>Such keys sort before all others, and in no order. The caller gives them a time, so that they take their turn.</remarks>
+    public List<Candidate> TakeUntimed(int limit, WallTime wall)
+    {
+        lock (_lock)
+        {
+            return _candidates.Min?.Due == WallTime.Zero && _candidates.Where(each => each.Due <= wall).Skip(limit).Any()
+                ? TakePage(_candidates.TakeWhile(static each => each.Due == WallTime.Zero), MaxUntimed)
+                : [];
         }
     }
 
@@ -137,6 +163,14 @@ internal sealed class JobBacklog(QueueKeys keys, int capacity)
         {
             _contention = (now + ContentionTime, random);
         }
+    }
+
+    private List<Candidate> TakePage(IEnumerable<Candidate> candidates, int limit)
+    {
+        var bytes = 0;
+        var taken = candidates.Take(limit).TakeWhile((each, index) => (bytes += each.Bytes) <= QueueLimits.MaxPageBytes || index == 0).ToList();
+        taken.ForEach(each => _candidates.Remove(each));
+        return taken;
     }
 
     private void LowerHorizon(StoreKey key) => _horizon = _horizon < key ? _horizon : key;

@@ -14,15 +14,34 @@ internal static class JobChanges
         }
 
         var name = steps.Keys.Reservation(job.Id!);
-        var reservation = await steps.ReadAsync(name);
-        return await steps.FindHolderAsync(reservation) is { } holder
+        var (reservation, holder) = await steps.FindHolderAsync(name);
+        return holder is not null
             ? (null, holder.Key)
             : (new Transaction([Unchanged(name, reservation)], [job.PutAt(key), steps.Keys.Reserve(job.Id!, key)]), key);
     }
 
-    /// <summary>Returns the job that a reservation names. A reservation has no effect once its job was deleted by hand.</summary>
-    public static async ValueTask<StoreRecord?> FindHolderAsync(this QueueSteps steps, StoreRecord? reservation) =>
-        reservation is not null && steps.Keys.HolderOf(reservation.Value.Span) is { } key ? await steps.ReadAsync(key) : null;
+    /// <summary>Returns a reservation and its job as of one instant. A reservation has no effect once its job was deleted by hand.</summary>
+    public static async ValueTask<(StoreRecord? Reservation, StoreRecord? Holder)> FindHolderAsync(this QueueSteps steps, StoreKey name)
+    {
+        var reservation = await steps.ReadAsync(name);
+        while (reservation is not null && steps.Keys.HolderOf(reservation.Value.Span) is { } key)
+        {
+            if (await steps.ReadAsync(key) is { } holder)
+            {
+                return (reservation, holder);
+            }
+
+            // The job may have moved between the two reads, which changes its reservation too.
+            var earlier = reservation.ModifyRevision;
+            reservation = await steps.ReadAsync(name);
+            if (reservation?.ModifyRevision == earlier)
+            {
+                break;
+            }
+        }
+
+        return (reservation, null);
+    }
 
     public static Guard Unchanged(StoreKey key, StoreRecord? record) => record is null ? Guard.NotExists(key) : Guard.RevisionIn(key, record.ModifyRevision);
 

@@ -5,18 +5,17 @@ namespace OrleansStore.Service.Routing.Jobs;
 /// <summary>Hands the due jobs of one queue to claims. The claims also end expired attempts and fire schedules, so nothing runs without a worker.</summary>
 /// <remarks>A claim that does not wait has a dispatcher of its own. Waiting claims share that of a <see cref="QueueWatch"/>. Safe for concurrent use.</remarks>
 /// <param name="keys">The queue.</param>
-/// <param name="capacity">How many waiting jobs it remembers.</param>
+/// <param name="backlog">The waiting jobs that it remembers.</param>
 /// <param name="isShared">Whether it outlives its first claim.</param>
-internal sealed class JobDispatcher(QueueKeys keys, int capacity, bool isShared)
+internal sealed class JobDispatcher(QueueKeys keys, JobBacklog backlog, bool isShared)
 {
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromSeconds(1);
 
-    private readonly JobBacklog _backlog = new(keys, capacity);
     private readonly Chore _expiry = new();
     private readonly Chore _schedules = new();
 
     /// <summary>Returns the dispatcher for one claim. It reads a few more keys than that needs, because other claims may take some.</summary>
-    public static JobDispatcher For(QueueKeys keys, ClaimBody claim) => new(keys, 2 * ((claim.Limit ?? 1) + 16), isShared: false);
+    public static JobDispatcher For(QueueKeys keys, ClaimBody claim) => new(keys, new JobBacklog(keys, () => 2 * ((claim.Limit ?? 1) + 16)), isShared: false);
 
     /// <summary>Takes note of a change. Returns whether a waiting claim should look again.</summary>
     public bool Apply(RecordChange change)
@@ -25,7 +24,7 @@ internal sealed class JobDispatcher(QueueKeys keys, int capacity, bool isShared)
         {
             if (QueueKeys.IsIn(keys.Waiting, change.Key))
             {
-                _backlog.Remove(change.Key);
+                backlog.Remove(change.Key);
             }
 
             return false;
@@ -33,7 +32,7 @@ internal sealed class JobDispatcher(QueueKeys keys, int capacity, bool isShared)
 
         if (QueueKeys.IsIn(keys.Waiting, change.Key))
         {
-            _backlog.Add(change.Key, record.ValueBytes);
+            backlog.Add(change.Key, record.ValueBytes);
             return true;
         }
 
@@ -43,93 +42,94 @@ internal sealed class JobDispatcher(QueueKeys keys, int capacity, bool isShared)
     }
 
     /// <summary>Returns when a claim that has found no job should look again.</summary>
-    public WallTime FindNextTime(WallTime now) => new[] { _backlog.FindNextTime(now), _expiry.Due, _schedules.Due }.Min();
+    public WallTime FindNextTime(WallTime now) => new[] { backlog.FindNextTime(now), _expiry.Due, _schedules.Due }.Min();
 
     /// <summary>Claims due jobs. Returns null if there are none.</summary>
-    public async Task<ClaimAnswer?> TryClaimAsync(QueueSteps steps, ClaimBody claim, WallTime now)
+    /// <param name="steps">The queue.</param>
+    /// <param name="claim">The claim.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="onTaken">Is called when the claim has chosen its jobs, so that other claims can take the rest meanwhile.</param>
+    public async Task<ClaimAnswer?> TryClaimAsync(QueueSteps steps, JobClaim claim, WallTime now, Action? onTaken = null)
     {
-        var (terms, environment) = (ClaimTerms.Of(claim, now), steps.Queues.Environment);
+        var environment = steps.Queues.Environment;
         await Task.WhenAll(
-            _expiry.RunIfDueAsync(now, () => EndExpiredAsync(steps, terms, now)),
+            _expiry.RunIfDueAsync(now, () => EndExpiredAsync(steps, ClaimTerms.Of(claim.Body, now), now)),
             _schedules.RunIfDueAsync(now, () => ScheduleFiring.FireDueAsync(steps, now, Offer)),
-            _backlog.FillAsync(steps).AsTask());
+            backlog.FillAsync(steps).AsTask());
         if (claim.Limit == 0)
         {
-            return _backlog.TryAnnounce(now, environment.Now) ? new ClaimAnswer([], Due: true) : null;
+            return backlog.TryAnnounce(now, environment.Now) ? new ClaimAnswer([], Due: true, Now: now) : null;
         }
 
-        while (_backlog.Take(claim.Limit ?? 1, claim.Through, now, environment.Now) is [_, ..] taken)
+        // A claim with a last key would not reach the jobs that get a later one.
+        if (claim.Body.Through is null && backlog.TakeUntimed(claim.Limit, now) is [_, ..] untimed)
         {
-            try
-            {
-                if (await StartAsync(steps, taken, terms, claim.Busy, now) is { } answer)
-                {
-                    return answer;
-                }
-            }
-            finally
-            {
-                taken.ForEach(_backlog.Add);
-            }
-
-            await _backlog.FillAsync(steps);
+            await UseAsync(steps, untimed, mayBeStale: true, now, (jobs, gone) => MoveAsync(steps, jobs, keys.Waiting, now, gone));
+            await backlog.FillAsync(steps);
         }
 
-        return null;
-    }
+        ClaimAnswer? answer = null;
+        var hasLost = false;
+        while (answer is null && backlog.Take(claim.Limit, claim.Body.Through, now, environment.Now) is [_, ..] taken)
+        {
+            onTaken?.Invoke();
+            await UseAsync(steps, taken, mayBeStale: !hasLost, now, async (jobs, gone) => (answer, hasLost) = await claim.StartAsync(steps, jobs, now, gone));
+            if (hasLost)
+            {
+                backlog.NoteContention(environment.Now, environment.Random.NextUInt64());
+            }
 
-    private static bool MustRunAlone(StoredJob job, ClaimTerms terms) => job.Job is { Lost: true } && job.Attempts + 1 >= terms.MaxAttempts;
+            if (answer is null)
+            {
+                await backlog.FillAsync(steps);
+            }
+        }
+
+        return answer;
+    }
 
     private void Offer(Operation put)
     {
         if (QueueKeys.IsIn(keys.Waiting, put.Key))
         {
-            _backlog.Add(put.Key, put.Value.Length);
+            backlog.Add(put.Key, put.Value.Length);
         }
     }
 
-    /// <summary>Starts jobs, and leaves those in <paramref name="taken"/> that may still be waiting. Returns null if none has started.</summary>
-    private async Task<ClaimAnswer?> StartAsync(QueueSteps steps, List<Candidate> taken, ClaimTerms terms, bool isBusy, WallTime now)
+    /// <summary>Reads candidates, and passes their jobs to a function. Those that it does not report as gone return to the backlog.</summary>
+    /// <remarks>A record that is no job becomes a dead letter instead.</remarks>
+    private async Task UseAsync(QueueSteps steps, List<Candidate> taken, bool mayBeStale, WallTime now, Func<List<StoredJob>, List<StoreKey>, Task> useAsync)
     {
-        var read = await Task.WhenAll(taken.Select(each => steps.PeekAsync(each.Key).AsTask()));
-        var found = taken.Zip(read).Where(static each => each.Second is not null).Select(static each => (Candidate: each.First, Job: each.Second!)).ToList();
-        Keep(found.Select(static each => each.Candidate));
-        var isAlone = found is [var first, ..] && MustRunAlone(first.Job, terms);
-        if (isAlone && isBusy)
+        List<StoreKey> gone = [];
+        try
         {
-            return new ClaimAnswer([], Drain: true);
-        }
-
-        var jobs = found.Select(static each => each.Job).TakeWhile((job, index) => index == 0 || !(isAlone || MustRunAlone(job, terms))).ToList();
-        var records = jobs.ConvertAll(each => each.Job is not { } job ? null
-            : job with { Attempts = job.Attempts + 1, EnqueuedAt = job.EnqueuedAt ?? QueueKeys.ToDate(now), Reserves = false, Lost = false, Claim = terms });
-        var moves = jobs.Zip(records, (job, next) => steps.MoveTo(job, next is null ? keys.Dead : keys.Running, next is null ? now : terms.Deadline, next))
-            .ToList();
-        var statuses = await steps.MoveAsync(moves);
-        Keep(found.Where((_, i) => i >= statuses.Length || statuses[i] is not (WriteStatus.Applied or WriteStatus.PreconditionFailed))
-            .Select(static each => each.Candidate));
-        if (statuses.Contains(WriteStatus.PreconditionFailed))
-        {
-            _backlog.NoteContention(steps.Queues.Environment.Now, steps.Queues.Environment.Random.NextUInt64());
-        }
-
-        List<ClaimedJob> claimed = [];
-        for (var i = 0; i < jobs.Count; i++)
-        {
-            if (statuses[i] == WriteStatus.Applied && records[i] is { } job)
+            var read = new StoredJob?[taken.Count];
+            await steps.Queues.Environment.FanOut.ForEachAsync(taken.Count, async i => read[i] = await steps.PeekAsync(taken[i].Key, mayBeStale));
+            gone.AddRange(taken.Where((_, i) => read[i] is null).Select(static each => each.Key));
+            var found = read.OfType<StoredJob>().ToLookup(static each => each.Job is not null);
+            await MoveAsync(steps, [.. found[false]], keys.Dead, now, gone);
+            if (found.Contains(true))
             {
-                claimed.Add(new ClaimedJob(moves[i].Put!.Key, jobs[i].Token, job.Id!, job.Attempts!.Value, job.EnqueuedAt!.Value, job.Value, job.Trace));
+                await useAsync([.. found[true]], gone);
             }
         }
-
-        // The failure of one move matters only if the claim gets no job.
-        Array.ForEach(claimed.Count > 0 ? [] : statuses, static status => QueueSteps.IsApplied(status));
-        return claimed.Count > 0 ? new ClaimAnswer(claimed, isAlone) : null;
-
-        void Keep(IEnumerable<Candidate> candidates)
+        finally
         {
-            taken.Clear();
-            taken.AddRange(candidates);
+            taken.ExceptBy(gone, static each => each.Key).ToList().ForEach(backlog.Add);
+        }
+    }
+
+    private async Task MoveAsync(QueueSteps steps, List<StoredJob> jobs, byte[] state, WallTime now, List<StoreKey> gone)
+    {
+        var moves = jobs.ConvertAll(job => steps.MoveTo(job, state, now, job.Job));
+        foreach (var (move, status) in moves.Zip(await steps.MoveAsync(moves)))
+        {
+            if (QueueSteps.IsApplied(status))
+            {
+                Offer(move.Put!);
+            }
+
+            gone.Add(move.Guard.Key);
         }
     }
 

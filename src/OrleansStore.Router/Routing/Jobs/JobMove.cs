@@ -11,7 +11,7 @@ internal sealed record JobMove(Guard Guard, ImmutableArray<Operation> Writes)
     /// <summary>The put of the job's next record; null if the job is deleted.</summary>
     public Operation? Put { get; private init; }
 
-    /// <summary>Whether a reservation changes too. Several jobs could name the same one, so such a move shares no transaction.</summary>
+    /// <summary>Whether a reservation changes too, which may be in another bucket.</summary>
     public bool ChangesReservation { get; private init; }
 
     /// <summary>Moves a record to another key. The job's id stays reserved if its next record says so.</summary>
@@ -30,8 +30,11 @@ internal sealed record JobMove(Guard Guard, ImmutableArray<Operation> Writes)
         return job.ReservedId is { } id ? move.With(Operation.Delete(keys.Reservation(id))) : move;
     }
 
-    public static Transaction Join(IEnumerable<JobMove> moves) =>
-        new([.. moves.Select(static move => move.Guard)], [.. moves.SelectMany(static move => move.Writes)], StoreLimits.MaxValueBytes);
+    /// <summary>Returns one transaction for several moves. If their jobs name the same reservation, the first one decides about it.</summary>
+    public static Transaction Join(IEnumerable<JobMove> moves) => new(
+        [.. moves.Select(static move => move.Guard)],
+        [.. moves.SelectMany(static move => move.Writes).DistinctBy(static write => write.Key)],
+        StoreLimits.MaxValueBytes);
 
     private JobMove With(Operation reservation) => this with { Writes = Writes.Add(reservation), ChangesReservation = true };
 }

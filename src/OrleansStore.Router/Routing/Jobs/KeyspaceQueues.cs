@@ -8,7 +8,7 @@ namespace OrleansStore.Service.Routing.Jobs;
 
 /// <summary>The parts of a keyspace's router that queues use. infra/docs/design/jobs.md describes their protocol. Safe for concurrent use.</summary>
 internal sealed class KeyspaceQueues(
-    RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader, KeyspaceScanner scanner, Func<IStoreService> service)
+    RouterEnvironment environment, KeyspaceRoutes routes, BucketReader reader, KeyspaceScanner scanner, QueueClock clock, Func<IStoreService> service)
 {
     private int _sequence;
     private int _jobs;
@@ -26,12 +26,14 @@ internal sealed class KeyspaceQueues(
 
     public IStoreService Service => service();
 
-    /// <summary>Returns a key that has never been used. It sorts after the keys that clients or this process have made for the same millisecond.</summary>
-    public StoreKey CreateKey(byte[] state, WallTime time, string token) => QueueKeys.JobAt(
-        state,
-        QueueKeys.ToDate(time).AddTicks(TimeSpan.TicksPerMillisecond - 1),
-        $"s{Interlocked.Increment(ref _sequence):x8}{environment.Random.NextUInt64():x16}",
-        token);
+    public QueueClock Clock { get; } = clock;
+
+    /// <summary>Returns the start of unused keys. They sort after those that clients or this process have made for that millisecond.</summary>
+    public string CreateKeyStart(WallTime time) => QueueKeys.KeyStartOf(
+        QueueKeys.ToDate(time).AddTicks(TimeSpan.TicksPerMillisecond - 1), $"s{Interlocked.Increment(ref _sequence):x8}{environment.Random.NextUInt64():x16}");
+
+    /// <summary>Returns a key that has never been used.</summary>
+    public StoreKey CreateKey(byte[] state, WallTime time, string token) => QueueKeys.JobAt(state, CreateKeyStart(time), token);
 
     public string CreateToken()
     {

@@ -53,8 +53,7 @@ internal sealed class QueueRegistry(KeyspaceQueues queues)
         }
 
         Remember(name, RetryDelay);
-        WasUsed = true;
-        return Task.WhenAny(RegisterAsync(name), Task.Delay(patience, queues.Environment.Time));
+        return Task.WhenAny(TryRegisterAsync(name), Task.Delay(patience, queues.Environment.Time));
     }
 
     /// <summary>Removes the entry of an empty queue if it has not been used for a day.</summary>
@@ -68,27 +67,33 @@ internal sealed class QueueRegistry(KeyspaceQueues queues)
         }
     }
 
-    private static byte[] KeyOf(string name) => [.. Prefix, .. Encoding.UTF8.GetBytes(name)];
-
-    private void Remember(string name, TimeSpan time) => ImmutableInterlocked.Update(
-        ref _knownUntil, known => (known.Count < 2 * MaxQueues ? known : known.Clear()).SetItem(name, queues.Environment.Now + time));
-
-    private async Task RegisterAsync(string name)
+    /// <summary>Registers a queue, unless the list is full. Returns false if the store has not served that.</summary>
+    public async Task<bool> TryRegisterAsync(string name)
     {
         var (key, time, context) = (new StoreKey(NamespaceId.System, KeyOf(name)), new byte[sizeof(long)], KeyspaceQueues.Background);
         BinaryPrimitives.WriteInt64BigEndian(time, queues.Environment.Wall.UnixMilliseconds);
+        WasUsed = true;
         try
         {
             var count = await queues.Scanner.ScanAsync(ScanOf("", "").At(ReadConsistency.Eventual).ToCount(), context, CancellationToken.None);
             var put = Transaction.Of(Operation.Put(key, time), count.Totals?.Count >= MaxQueues ? [Guard.Exists(key)] : []);
-            if ((await queues.Service.WriteAsync(put, default, context, CancellationToken.None)).Result.Status == WriteStatus.Applied)
+            var status = (await queues.Service.WriteAsync(put, default, context, CancellationToken.None)).Result.Status;
+            if (status == WriteStatus.Applied)
             {
                 Remember(name, RenewalInterval);
             }
+
+            return status is WriteStatus.Applied or WriteStatus.PreconditionFailed;
         }
         catch (StoreException)
         {
             // The caller's own request reports such a refusal, and the next use of the queue tries again.
+            return false;
         }
     }
+
+    private static byte[] KeyOf(string name) => [.. Prefix, .. Encoding.UTF8.GetBytes(name)];
+
+    private void Remember(string name, TimeSpan time) => ImmutableInterlocked.Update(
+        ref _knownUntil, known => (known.Count < 2 * MaxQueues ? known : known.Clear()).SetItem(name, queues.Environment.Now + time));
 }

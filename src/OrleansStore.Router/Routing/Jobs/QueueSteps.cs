@@ -19,10 +19,15 @@ internal sealed class QueueSteps(KeyspaceQueues queues, QueueKeys keys, RequestC
     /// <summary>Whether scans read the nearest replicas, and take nothing from the quota of the keyspace.</summary>
     public bool IsSurvey { get; init; }
 
+    /// <summary>The time that replaces the store's in a test; otherwise null.</summary>
+    public WallTime? TestTime { get; init; }
+
     /// <summary>The context of the next step.</summary>
     public RequestContext Context => queues.Environment.Now - _started is var elapsed && elapsed < context.Timeout
         ? context.After(elapsed)
         : throw RecordFailures.Of(ReadStatus.Unavailable);
+
+    public ValueTask<WallTime> ReadClockAsync() => TestTime is { } time ? new(time) : queues.Clock.ReadAsync(Context.Timeout);
 
     public async ValueTask<StoreRecord?> ReadAsync(StoreKey key, ReadConsistency consistency = ReadConsistency.Linearizable)
     {
@@ -30,9 +35,9 @@ internal sealed class QueueSteps(KeyspaceQueues queues, QueueKeys keys, RequestC
         return result.Status is ReadStatus.Found or ReadStatus.NotFound ? result.Record : throw RecordFailures.Of(result.Status);
     }
 
-    /// <summary>Reads a job from the nearest replica if that has it. A move notices if it was outdated.</summary>
-    public async ValueTask<StoredJob?> PeekAsync(StoreKey key) =>
-        (await ReadAsync(key, ReadConsistency.Eventual) ?? await ReadAsync(key)) is { } record ? new StoredJob(record) : null;
+    /// <summary>Reads a job from the nearest replica if that is allowed and has it. A move notices if it was outdated.</summary>
+    public async ValueTask<StoredJob?> PeekAsync(StoreKey key, bool mayBeStale) =>
+        ((mayBeStale ? await ReadAsync(key, ReadConsistency.Eventual) : null) ?? await ReadAsync(key)) is { } record ? new StoredJob(record) : null;
 
     public async ValueTask<ScanReply> ScanAsync(ScanRequest scan)
     {
@@ -59,9 +64,12 @@ internal sealed class QueueSteps(KeyspaceQueues queues, QueueKeys keys, RequestC
     public async Task<long> CountAsync(byte[] prefix, byte[]? start = null, byte[]? end = null) =>
         (await ScanAsync(new ScanRequest(NamespaceId.Default, prefix, start, end).ToCount())).Totals?.Count ?? 0;
 
-    /// <summary>Performs a write that adds a job or a schedule, or one that only moves jobs. A full quota must not keep a queue from draining.</summary>
-    public async ValueTask<WriteStatus> WriteAsync(Transaction transaction, bool adds, RequestIdentity identity = default) =>
-        (await queues.Service.WriteAsync(transaction.WithoutRevision(), identity, Context with { MovesJobs = !adds }, CancellationToken.None)).Result.Status;
+    /// <summary>Performs a write that adds a job or a schedule, or one that only moves jobs. No limit on space may keep a queue from draining.</summary>
+    public async ValueTask<WriteResult> WriteAsync(Transaction transaction, bool adds, RequestIdentity identity = default, Intent? intent = null)
+    {
+        var marked = transaction.WithoutRevision().WithPurpose(intent, drains: !adds && queues.Environment.KnowsIntents);
+        return (await queues.Service.WriteAsync(marked, identity, Context with { MovesJobs = !adds }, CancellationToken.None)).Result;
+    }
 
     /// <summary>Makes moves that do not depend on each other, with one transaction for those in the same bucket. Returns the status of each.</summary>
     public async Task<WriteStatus[]> MoveAsync(IReadOnlyList<JobMove> moves)
@@ -76,7 +84,7 @@ internal sealed class QueueSteps(KeyspaceQueues queues, QueueKeys keys, RequestC
 
         async Task MoveTogetherAsync(int[] batch)
         {
-            var status = await WriteAsync(JobMove.Join(batch.Select(index => moves[index])), adds: false);
+            var status = (await WriteAsync(JobMove.Join(batch.Select(index => moves[index])), adds: false)).Status;
             Array.ForEach(batch, index => statuses[index] = status);
             if (status == WriteStatus.PreconditionFailed && batch.Length > 1)
             {

@@ -1,4 +1,4 @@
-using OrleansStore.Contract;
+using System.Text;
 using OrleansStore.Contract.Jobs;
 using OrleansStore.Names;
 
@@ -25,40 +25,56 @@ internal static class ScheduleFiring
         await foreach (var page in steps.ScanAllAsync(steps.Keys.Schedules))
         {
             var times = new WallTime[page.Length];
-            await steps.Queues.Environment.FanOut.ForEachAsync(page.Length, async i => times[i] = Read(page[i]) is not { } entry ? WallTime.Max
-                : entry.Next > now ? entry.Next
-                : await FireAsync(steps, page[i], entry, now, added));
+            await steps.Queues.Environment.FanOut.ForEachAsync(page.Length, async i => times[i] = await FireIfDueAsync(steps, page[i], now, added));
             next = times.Append(next).Min();
         }
 
         return next;
     }
 
-    /// <summary>A schedule that cannot fire must not keep workers from the jobs of the queue. It stays due, which its metric and its list show.</summary>
-    private static async Task<WallTime> FireAsync(QueueSteps steps, StoreRecord record, ScheduleEntry entry, WallTime now, Action<Operation> added)
+    /// <summary>Returns when to look at a schedule again.</summary>
+    /// <remarks>One that cannot fire must not keep workers from the jobs of the queue. It stays due, which its metric and its list show.</remarks>
+    private static async Task<WallTime> FireIfDueAsync(QueueSteps steps, StoreRecord record, WallTime now, Action<Operation> added)
     {
-        WallTime next;
-        try
-        {
-            next = ScheduleTimes.After(entry, now);
-        }
-        catch (MalformedJsonException)
+        if (Read(record) is not { } entry)
         {
             return WallTime.Max;
         }
 
-        var job = new JobRecord(entry.Value, entry.Id, QueueKeys.ToDate(now), Attempts: 0, Reserves: true);
-        var (enqueue, _) = await steps.PlanEnqueueAsync(job, steps.Queues.CreateKey(steps.Keys.Waiting, entry.Next, steps.Queues.CreateToken()));
+        if (entry.Zone is null && entry.Next > now)
+        {
+            return entry.Next;
+        }
+
+        var times = ScheduleTimes.OfStored(entry, steps.Queues.Environment.Zones, out _);
+        var next = times?.Due ?? WallTime.Max;
+        if (next <= now)
+        {
+            next = times!.After(now) is { } advanced ? await FireAsync(steps, record, next, advanced, now, added) : WallTime.Max;
+        }
+
+        // The zone may be installed, or get other rules.
+        var recheck = now + TimeZones.RecheckInterval;
+        return entry.Zone is not null && next > recheck ? recheck : next;
+    }
+
+    private static async Task<WallTime> FireAsync(
+        QueueSteps steps, StoreRecord record, WallTime due, ScheduleEntry advanced, WallTime now, Action<Operation> added)
+    {
+        // The token is the same whenever this time fires, even after a restore.
+        var token = QueueKeys.TokenFrom([.. record.Key.Bytes.Span, .. Encoding.UTF8.GetBytes($"@{due}")]);
+        var job = new JobRecord(advanced.Value, advanced.Id, QueueKeys.ToDate(now), Attempts: 0, Reserves: true, ScheduledFor: due);
+        var (enqueue, _) = await steps.PlanEnqueueAsync(job, steps.Queues.CreateKey(steps.Keys.Waiting, due, token));
         var write = new Transaction(
             [JobChanges.Unchanged(record.Key, record), .. enqueue?.Guards ?? []],
-            [Put(record.Key, entry with { Next = next }), .. enqueue?.Operations ?? []],
+            [Put(record.Key, advanced), .. enqueue?.Operations ?? []],
             StoreLimits.MaxValueBytes);
-        if (await steps.WriteAsync(write, adds: enqueue is not null) != WriteStatus.Applied)
+        if ((await steps.WriteAsync(write, adds: enqueue is not null)).Status != WriteStatus.Applied)
         {
             return now + RetryDelay;
         }
 
         write.Operations.ToList().ForEach(added);
-        return next;
+        return advanced.Next;
     }
 }

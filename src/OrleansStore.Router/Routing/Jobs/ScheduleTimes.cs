@@ -1,67 +1,124 @@
-using System.Buffers;
-using Cronos;
+using System.Globalization;
 using OrleansStore.Contract;
 using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Service.Routing.Jobs;
 
-/// <summary>Computes the times of schedules.</summary>
-/// <remarks>A time of day that the clocks skip fires when they jump, and one that they repeat fires the first time.</remarks>
-internal static class ScheduleTimes
+/// <summary>Computes the times of one schedule, by the present rules of its zone.</summary>
+internal sealed class ScheduleTimes
 {
-    private const int MaxCronLength = 256;
-    private const int MaxZoneLength = 64;
+    private const string LocalFormat = "s";
 
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxInterval = TimeSpan.FromDays(366);
-    private static readonly SearchValues<char> ZoneCharacters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-_/");
 
-    /// <summary>Returns the first time of a schedule that lies after <paramref name="now"/>. An interval keeps the phase of the entry's time.</summary>
-    /// <exception cref="MalformedJsonException">The schedule is invalid, or this machine lacks its time zone.</exception>
-    public static WallTime After(ScheduleEntry schedule, WallTime now)
+    // Another silo may just have fired a time that has not come here yet.
+    private static readonly TimeSpan ClockMargin = TimeSpan.FromSeconds(5);
+
+    private readonly ScheduleEntry _entry;
+
+    // Null for an interval.
+    private readonly CronTimes? _cron;
+
+    private ScheduleTimes(ScheduleEntry entry, TimeZoneInfo zone)
     {
-        if (schedule is { Every: { } every, Cron: null, Zone: null })
+        _entry = entry;
+        if (entry is { Every: { } every, Cron: null, Zone: null })
         {
-            var interval = StrictBody.CheckRange(every, MinInterval, MaxInterval, "/every").Ticks;
-            return schedule.Next + TimeSpan.FromTicks((((now - schedule.Next).Ticks / interval) + 1) * interval);
+            _ = StrictBody.CheckRange(every, MinInterval, MaxInterval, "/every");
+            return;
         }
 
-        return schedule is not { Cron: { } cron, Every: null }
-            ? throw new MalformedJsonException("Give either 'every', or 'cron' with an optional 'zone'.")
-            : Parse(cron).GetNextOccurrence(QueueKeys.ToDate(now), FindZone(schedule.Zone)) is { } next ? QueueKeys.ToWall(next)
-            : throw new MalformedJsonException("The cron expression names no time in the future.", "/cron");
+        _cron = entry is { Cron: { } cron, Every: null }
+            ? CronSyntax.Parse(cron, zone)
+            : throw new MalformedJsonException("Give either 'every', or 'cron' with an optional 'zone'.");
     }
 
-    private static CronExpression Parse(string cron)
+    /// <summary>When the next job is due. It differs from the stored time if the rules of the zone have changed.</summary>
+    public WallTime Due => DueOf(_entry);
+
+    /// <summary>Returns the times of a new declaration, whose entry has the present as its time.</summary>
+    /// <exception cref="MalformedJsonException">The schedule is invalid or ambiguous, or this machine lacks its zone.</exception>
+    public static ScheduleTimes OfDeclaration(ScheduleEntry entry, TimeZones zones)
     {
-        var fields = cron.Length <= MaxCronLength
-            ? cron.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
-            : throw new MalformedJsonException($"A cron expression has at most {MaxCronLength} characters.", "/cron");
-        if (fields is not ([['@', ..]] or { Length: 5 or 6 }))
+        if (entry.Cron is { } cron)
         {
-            throw new MalformedJsonException("A cron expression has five fields, such as '0 7 * * *', or six if the first is the second.", "/cron");
+            CronSyntax.RequireOneMeaning(cron);
         }
 
-        if (fields is [.., not ("*" or "?"), _, not ("*" or "?")])
+        return new(entry, zones.Find(entry.Zone)
+            ?? throw new MalformedJsonException("The server knows no such time zone. Give an IANA name such as Europe/Paris, with its capitals.", "/zone"));
+    }
+
+    /// <summary>Returns the times of a stored schedule, or null and the reason why this machine cannot fire it.</summary>
+    public static ScheduleTimes? OfStored(ScheduleEntry entry, TimeZones zones, out string? error)
+    {
+        if (zones.FindStored(entry.Zone) is not { } zone)
         {
-            throw new MalformedJsonException(
-                "The cron expression restricts both the day of the month and that of the week, which some programs read as 'or' and others as 'and'. "
-                + "Use two schedules, or a form such as 'MON#1' for the first Monday.",
-                "/cron");
+            error = $"This server lacks the time zone {entry.Zone}. Install tzdata and tzdata-legacy.";
+            return null;
         }
 
         try
         {
-            return CronExpression.Parse(string.Join(' ', fields), fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
+            error = null;
+            return new(entry, zone);
         }
-        catch (Exception error) when (error is FormatException or MissingSeedException)
+        catch (MalformedJsonException invalid)
         {
-            throw new MalformedJsonException(error is CronFormatException ? error.Message : "The cron expression is invalid.", "/cron");
+            error = invalid.Message;
+            return null;
         }
     }
 
-    private static TimeZoneInfo FindZone(string? name) => name is null or "UTC" ? TimeZoneInfo.Utc
-        : name is { Length: <= MaxZoneLength } and [not '/', ..] && !name.AsSpan().ContainsAnyExcept(ZoneCharacters) && name != "localtime"
-            && TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) && zone.Id == name ? zone
-        : throw new MalformedJsonException("The server knows no such time zone. Give an IANA name such as Europe/Paris, with its capitals.", "/zone");
+    /// <summary>Returns the entry with its first time after an instant; null if there is none. An interval keeps the phase of the entry's time.</summary>
+    public ScheduleEntry? After(WallTime now)
+    {
+        if (_cron is null)
+        {
+            var interval = _entry.Every!.Value.Ticks;
+            return _entry with { Next = _entry.Next + TimeSpan.FromTicks((((now - _entry.Next).Ticks / interval) + 1) * interval) };
+        }
+
+        if (_cron.After(QueueKeys.ToDate(now).UtcDateTime) is not var (instant, local))
+        {
+            return null;
+        }
+
+        var text = _entry.Zone is null or "UTC" ? null : local.ToString(LocalFormat, CultureInfo.InvariantCulture);
+        return _entry with { Next = QueueKeys.ToWall(instant), Local = text };
+    }
+
+    /// <summary>Returns the entry that replaces a stored one. It keeps the next time if the declaration has that time too, and no earlier one.</summary>
+    /// <remarks>So a due job survives any other spelling of its time, and a time that a wrong clock has put far ahead does not.</remarks>
+    /// <exception cref="MalformedJsonException">The schedule has no time in the future.</exception>
+    public ScheduleEntry Replace(ScheduleEntry? old, WallTime now)
+    {
+        var first = After(now) ?? throw new MalformedJsonException("The cron expression names no time in the future.", "/cron");
+        if (old is null || old.Every != _entry.Every)
+        {
+            return first;
+        }
+
+        if (_cron is null)
+        {
+            return old.Next <= first.Next + ClockMargin ? _entry with { Next = old.Next } : first;
+        }
+
+        var due = old.Zone == _entry.Zone ? DueOf(old) : old.Next;
+        var isInTime = due <= After(now + ClockMargin + (due - old.Next).Duration())?.Next;
+        return isInTime && due > WallTime.Zero && After(new WallTime(due.UnixMilliseconds - 1)) is { } kept && kept.Next == due ? kept : first;
+    }
+
+    private WallTime DueOf(ScheduleEntry entry)
+    {
+        const DateTimeStyles styles = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
+        var next = QueueKeys.ToDate(entry.Next).UtcDateTime;
+
+        // Any program may have written the record, so a local time far from its instant is ignored.
+        return _cron is not null && DateTime.TryParseExact(entry.Local, LocalFormat, CultureInfo.InvariantCulture, styles, out var local)
+            && (local - next).Duration() < TimeSpan.FromDays(1) && next.Year < DateTime.MaxValue.Year
+            ? QueueKeys.ToWall(_cron.InstantOf(local, next))
+            : entry.Next;
+    }
 }

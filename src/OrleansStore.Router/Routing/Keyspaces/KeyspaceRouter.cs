@@ -1,10 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Security.Claims;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pooling;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Deletions;
 using OrleansStore.Service.Routing.Indexes;
 using OrleansStore.Service.Routing.Jobs;
@@ -53,7 +55,8 @@ internal sealed class KeyspaceRouter
         Writer = new KeyspaceWriter(environment, routes, Quotas, BucketWriter, transactions, formerResults);
         Deleter = new PrefixDeleter(environment, routes, directory, Locks, transactions);
         Indexes = new KeyspaceIndexes(environment, routes, Reader, Scanner, BucketWriter, Deleter);
-        Queues = new KeyspaceQueues(environment, routes, Reader, Scanner, () => Service!);
+        var queueClock = new QueueClock(environment, routes, key => ReadBucketTimeAsync(key, CancellationToken.None));
+        Queues = new KeyspaceQueues(environment, routes, Reader, Scanner, queueClock, () => Service!);
         (QueueNames, QueueWatches) = (new QueueRegistry(Queues), new QueueWatches(Queues));
 
         Endpoints = new EndpointRegistry(environment, routes, Reader, BucketWriter);
@@ -157,6 +160,29 @@ internal sealed class KeyspaceRouter
         }
 
         return ticket;
+    }
+
+    /// <summary>Advances the applied time of a key's bucket to the present, and returns it. It uses up no revision.</summary>
+    /// <exception cref="StoreException">The bucket did not answer in time; transient.</exception>
+    public async ValueTask<WallTime> ReadBucketTimeAsync(StoreKey key, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                var map = Map;
+                var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
+                var advanced = await BucketWriter.DeliverAsync(map, bucket, BucketSurvey.Advance, cancellationToken);
+                return advanced.Status == WriteStatus.Applied
+                    && await Statistics.ReadAsync(map, bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey
+                    ? survey.Time
+                    : throw new StoreException(ErrorCode.Unavailable, $"Bucket {bucket} did not report its time. Try again.", isTransient: true);
+            }
+            catch (BucketSplitException)
+            {
+                // The next plan knows the split.
+            }
+        }
     }
 
     /// <summary>Refuses a caller's request for records while this keyspace is being restored.</summary>

@@ -87,8 +87,9 @@ internal sealed class QueueCensus(KeyspaceDirectory directory)
             return new(router.Routes.Name, label, 0, 0, 0, 0, TimeSpan.Zero, TimeSpan.Zero);
         }
 
-        var counts = await QueueCounts.MeasureAsync(steps, router.Wall);
-        var delay = await QueueCounts.MeasureScheduleDelayAsync(steps, router.Wall);
+        var now = await steps.ReadClockAsync();
+        var counts = await QueueCounts.MeasureAsync(steps, now);
+        var delay = await QueueCounts.MeasureScheduleDelayAsync(steps, now);
         return new(router.Routes.Name, label, counts.Due, counts.Delayed, counts.Running, counts.Dead, counts.OldestAge, delay);
     }
 

@@ -1,6 +1,8 @@
 using OrleansStore.Buckets.Restores;
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Work;
 
 namespace OrleansStore.Service.Routing.Restores;
 
@@ -32,8 +34,18 @@ internal sealed class RestoreChannel(KeyspaceRouter router, RestoreMark mark)
     }
 
     /// <summary>Loads records. The caller must not change the batch afterwards, because a delayed attempt may still read it.</summary>
-    public async Task LoadAsync(BucketId bucket, RecordBatch batch, CancellationToken cancellationToken) =>
+    public async Task LoadAsync(BucketId bucket, RecordBatch batch, CancellationToken cancellationToken)
+    {
         Require(await SendAsync(bucket, new RestoreStep(RestoreAction.Load, mark.Epoch, batch.Bytes), cancellationToken));
+
+        // The list of queues is in no backup, because it consists of the store's own records.
+        if (batch.Bytes.Span.IndexOf("/@queue/"u8) >= 0)
+        {
+            var names = RecordBatch.TryRead(batch.Bytes.Span)!.Select(static record => QueueKeys.NameOf(new StoreKey(record.Namespace, record.Key)));
+            var queues = names.OfType<string>().Distinct().ToList();
+            await FanOut.Narrow.ForEachAsync(queues.Count, i => ListQueueAsync(queues[i], cancellationToken));
+        }
+    }
 
     /// <summary>Returns whether a file needs no more loading.</summary>
     public async Task<bool> HasFileAsync(StoreKey name, CancellationToken cancellationToken)
@@ -58,6 +70,19 @@ internal sealed class RestoreChannel(KeyspaceRouter router, RestoreMark mark)
 
         return RestoreOutcome.Complete
             != await SendToAllAsync(new RestoreStep(RestoreAction.Abort, mark.Epoch), static each => each == RestoreOutcome.Complete, cancellationToken);
+    }
+
+    private async Task ListQueueAsync(string name, CancellationToken cancellationToken)
+    {
+        for (var since = router.Now; !await router.QueueNames.TryRegisterAsync(name);)
+        {
+            if (router.Now - since > StepTimeout)
+            {
+                throw new StoreException(ErrorCode.Unavailable, $"The list of queues took no write for {Durations.Format(StepTimeout)}.", isTransient: true);
+            }
+
+            await Task.Delay(RetryDelay, router.Time, cancellationToken);
+        }
     }
 
     private RestoreOutcome Require(RestoreOutcome outcome) => outcome switch

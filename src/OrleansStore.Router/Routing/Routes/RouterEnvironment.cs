@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Access;
 using OrleansStore.Service.Admission;
@@ -27,6 +28,8 @@ internal sealed class RouterEnvironment : IDisposable
         Metrics = new RouterMetrics(datacenter, Admission, () => status.Readiness, Indexes, Queues);
         FanOut = new FanOut(options.MaxInFlight / 2);
         TransactionMemory = new ReplyBudget(() => client.Memory.TransactionBytes, time);
+        Zones = new TimeZones(() => client.Now);
+        Backlogs = new BacklogShare(() => client.Memory.BacklogBytes);
         TopologyAdopted = new Signal(time);
         Caller = new BucketCaller(client, TopologyAdopted, time, Random, options, Metrics);
     }
@@ -76,6 +79,10 @@ internal sealed class RouterEnvironment : IDisposable
 
     public QueueGauges Queues { get; } = new();
 
+    public TimeZones Zones { get; }
+
+    public BacklogShare Backlogs { get; }
+
     /// <summary>The access control of this process. It reads its records through a router, so it is attached once the routers exist.</summary>
     public AccessControl Access
     {
@@ -97,6 +104,9 @@ internal sealed class RouterEnvironment : IDisposable
     public MonotonicTime Now => Client.Now;
 
     public WallTime Wall => Client.Wall;
+
+    /// <summary>Whether all replicas understand <see cref="Transaction.Intent"/> and <see cref="Transaction.Drains"/>.</summary>
+    public bool KnowsIntents => Client.FeatureFloor >= FeatureLevels.Intents;
 
     /// <summary>The number of buckets that a scan may query at a time, given the scans in progress.</summary>
     public int ScanParallelism => Math.Max(Options.SharedScanParallelism, Options.ScanParallelism / Math.Max(1, Admission.RunningScans));

@@ -9,6 +9,7 @@ using OrleansStore.Service.Requests.Jobs;
 using OrleansStore.Service.Status;
 using OrleansStore.Simulation.Cluster;
 using OrleansStore.Simulation.Workloads.Operator;
+using OrleansStore.Storage.Testing;
 using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Workloads.Jobs;
@@ -27,13 +28,18 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
     private readonly SortedSet<int> _acknowledged = [];
     private readonly SortedSet<int> _cancelled = [];
     private readonly SortedSet<int> _perhapsCancelled = [];
-    private readonly SortedDictionary<long, string> _ticks = [];
+    private readonly SortedDictionary<WallTime, (string Token, DateTimeOffset AddedAt)> _ticks = [];
     private WallTime _firstTick;
     private int _serials;
     private int _requests;
 
     // A bucket that has forgotten an id applies its request again.
     private bool RemembersIds => !Cluster.Faults.Uses(SimFeatures.ShortRetention) && !Cluster.Faults.ClocksAreWrong;
+
+    // The clocks of a majority are right, and a bucket with several voters has no other leader.
+    private bool KnowsTheTime => !Cluster.Faults.ClocksAreFastAtFirst && !(Cluster.Faults.ClocksAreDaysOff && Cluster.Faults.Uses(SimFeatures.Policies));
+
+    public override ClusterSettings Configure(ClusterSettings settings) => settings with { Router = settings.Router with { AllowsTestTime = !KnowsTheTime } };
 
     public override void Prepare()
     {
@@ -54,8 +60,8 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
         var serials = records.Select(static record => JobRecord.TryParse(record.Value.Span)!.Value.GetInt32()).Where(static serial => serial > 0).ToList();
         CheckOutcomes(serials);
 
-        // Only claims that wait run from now on, so the watches and the timers of the silos must find every job. A wrong clock can delay a job for days.
-        var far = Cluster.Faults.ClocksAreWrong ? _firstTick + TimeSpan.FromDays(4000) : default(WallTime?);
+        // Only claims that wait run from now on, so the watches and the timers of the silos must find every job. A wrong time can delay a job for days.
+        var far = KnowsTheTime ? default(WallTime?) : _firstTick + TimeSpan.FromDays(4000);
         for (var end = World.Time + TimeSpan.FromSeconds(120); Await("count its jobs", CountAsync) is var left && left.Due + left.Delayed + left.Running > 0;)
         {
             Require(World.Time < end, VerifiedProperty.Jobs, $"a live worker leaves {left}");
@@ -73,9 +79,36 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
         Cluster.Reached("jobs audited");
     }
 
-    protected override Task WorkAsync() => Task.WhenAll(
-        RepeatAsync(200, EnqueueAsync), RepeatAsync(400, EnqueueAsync), RepeatAsync(200, RunAsync), RepeatAsync(400, RunAsync), RepeatAsync(900, RunAsync),
-        RepeatAsync(700, SteerAsync));
+    protected override Task WorkAsync()
+    {
+        if (Cluster.Faults.ClocksAreDaysOff)
+        {
+            World.After(World.Milliseconds(1_000), RestartWithAWrongClock);
+        }
+
+        return Task.WhenAll(
+            RepeatAsync(200, EnqueueAsync), RepeatAsync(400, EnqueueAsync), RepeatAsync(200, RunAsync), RepeatAsync(400, RunAsync), RepeatAsync(900, RunAsync),
+            RepeatAsync(700, SteerAsync));
+    }
+
+    /// <summary>A running process follows a jump of its clock only after a minute, which is longer than most runs.</summary>
+    private void RestartWithAWrongClock()
+    {
+        if (Cluster.IsHostile && Cluster.Any() is { IsReady: true, IsStopping: false, IsPaused: false } victim
+            && Cluster.Datacenters.All(each => each.Home != victim.Home || each == victim))
+        {
+            Cluster.Datacenters.ToList().ForEach(each => each.SetWallError(TimeSpan.FromDays(each == victim ? 30 - (60 * Next(2)) : 0)));
+            victim.Crash(CrashLoss.Nothing);
+            victim.Start();
+            Cluster.Reached("queue beside a wrong clock");
+        }
+    }
+
+    /// <summary>Checks a time that is seconds from now. The clocks of a run differ by less than a minute, unless one is days off.</summary>
+    private void CheckTime(WallTime time, string what) => Require(
+        !KnowsTheTime || (QueueKeys.ToDate(time) - World.UtcNow).Duration() < TimeSpan.FromHours(1),
+        VerifiedProperty.Jobs,
+        $"{what} has the time {time} at {World.UtcNow:O}");
 
     private Task<QueueAnswer?> CountAsync() => CallAsync<QueueAnswer>(QueueAction.Count, new QueueQuery());
 
@@ -134,19 +167,29 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
         }));
     }
 
-    /// <summary>A schedule moves past the clock that fires it, so its jobs were all added in different intervals.</summary>
+    /// <summary>Claims jobs. A repetition may lack jobs that have expired meanwhile, but has no others.</summary>
     private async Task<ClaimAnswer?> ClaimAsync(ClaimBody claim)
     {
-        var answer = await CallAsync<ClaimAnswer>(QueueAction.Claim, claim);
-        foreach (var job in (answer?.Jobs ?? []).Where(static job => job.Id == Tick))
+        var answers = (await CallTwiceAsync<ClaimAnswer>(QueueAction.Claim, claim)).OrderByDescending(static each => each.Jobs.Count).ToList();
+        if (answers is [var all, { Jobs: [_, ..] repeated }])
         {
-            var interval = (QueueKeys.ToWall(job.EnqueuedAt) - _firstTick).Ticks / Interval.Ticks;
-            _ticks.TryAdd(interval, job.Token);
-            Require(_ticks[interval] == job.Token, VerifiedProperty.Jobs, $"the time {interval} of a schedule has two jobs");
-            Cluster.Reached("schedule fired");
+            Require(!repeated.ExceptBy(all.Jobs.Select(static job => job.Key), static job => job.Key).Any(), VerifiedProperty.Jobs, "a claim has two answers");
+            Cluster.Reached("claim repeated");
         }
 
-        return answer;
+        foreach (var job in answers is [var first, ..] ? first.Jobs : [])
+        {
+            CheckTime(QueueKeys.TimeOf(new QueueKeys(Queue).Running, job.Key), $"the claim of the job {job.Value}");
+            if (job.ScheduledFor is { } time)
+            {
+                // A second job for a time would have the same token, but was added at another moment.
+                _ticks.TryAdd(time, (job.Token, job.EnqueuedAt));
+                Require(_ticks[time] == (job.Token, job.EnqueuedAt), VerifiedProperty.Jobs, $"the time {time} of a schedule has two jobs");
+                Cluster.Reached("schedule fired");
+            }
+        }
+
+        return answers.FirstOrDefault();
     }
 
     private async Task CompleteAsync(ClaimedJob job)
@@ -166,6 +209,7 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
         }
         else if (await CallAsync<JobsAnswer>(QueueAction.ListJobs, new QueueQuery(state, Limit: 3)) is { Items: [.., var job] })
         {
+            CheckTime(job.At, $"the {state} job {job.Value}");
             if (state != "running" && Next(2) == 0)
             {
                 await CallTwiceAsync<SelectionAnswer>(QueueAction.Reschedule, new SelectionBody(job.Key, Delay: World.Milliseconds(1_000)));
@@ -187,7 +231,10 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
         var first = CallAsync<T>(action, body, identity: identity);
         await (identity == default || Next(2) == 0 ? first : World.Delay(World.Milliseconds(500)));
         var second = identity == default ? null : await CallAsync<T>(action, body, identity: identity);
-        return [.. new[] { await first, second }.OfType<T>()];
+        List<T> answers = [.. new[] { await first, second }.OfType<T>()];
+        Require(
+            action == QueueAction.Claim || answers.Distinct().Count() <= 1, VerifiedProperty.Jobs, $"a request got {string.Join(" and ", answers)}");
+        return answers;
     }
 
     private async Task<T?> CallAsync<T>(QueueAction action, object body, string schedule = "", RequestIdentity identity = default)

@@ -29,6 +29,7 @@ export const ADVICE = new Map(Object.entries({
   'inodes-low': ['warning', 'Inodes are running out', 'Each file above the inline size takes one. Delete files or add a disk.'],
   'files-degraded': ['warning', 'Files lack copies', 'The store repairs them when it has somewhere to put the copies. Look for a disk that is away or full.'],
   'index-failed': ['warning', 'An index could not be built', '`ostore index show` names the documents. Correct them, and run `ostore index rebuild`.'],
+  'zone-missing': ['warning', 'A time zone is missing', 'Install the system\'s time zones on that machine. Its schedules then fire again.'],
   'index-stalled': ['warning', 'The work on an index has stalled', '`ostore index show` names the cause. The work continues once that is removed.'],
   'encryption-stalled': ['warning', 'Encryption has stalled', 'Check the master key, and run `ostore encryption status`.'],
   'worker-failing': ['warning', 'Background work fails', 'The page Datacenters shows the error. Report it with the stack trace from the log.'],
