@@ -3,13 +3,14 @@ import asyncio, base64, contextlib, dataclasses, itertools, os, pathlib, re, tim
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from callers import S3_KEY, S3_SECRET, Caller, Connection, Refused, S3Caller, Step
+from callers import S3_KEY, S3_SECRET, Caller, Connection, Refused, S3Caller, Step, repeated
 from servers import run
 
 TENANT = "/v1/keyspaces/tenant"
 SMALL, LARGE = os.urandom(2_000), os.urandom(100_000)
 MIB = 1 << 20
 HOLDERS = 201  # With so many users, the limit of all credentials comes before that of one user.
+BUSY_QUEUES = 220
 PADDING = {"Padding": 30_000 * "p"}
 numbers = itertools.count(1)
 
@@ -168,6 +169,19 @@ async def version(fronts: Fronts, number: int) -> Held:
     return Held(lambda: fronts.http("GET", f"{TENANT}/files/{path}"), lambda: fronts.http("DELETE", f"{TENANT}/file-versions/{path}"))
 
 
+async def queue(fronts: Fronts, number: int) -> Held:
+    path = f"{TENANT}/queues/q{number}"
+    await fronts.http("POST", f"{path}/jobs", {"value": text(SMALL)})
+    return Held(lambda: fronts.http("POST", f"{path}/claim", {"wait": "100ms"}), lambda: fronts.http("DELETE", f"{TENANT}/kv?prefix=q{number}/"))
+
+
+async def delayed_jobs(fronts: Fronts, queues: int = BUSY_QUEUES) -> None:
+    """Gives each queue 1,000 jobs that are due in 2100. A waiting claim makes the server read their keys ahead."""
+    for number in range(queues):
+        puts = [{"key": f"q{number}/@queue/waiting/21000101T000000.0000000Z-{job}", "text": '{"value":1}'} for job in range(1000)]
+        await repeated(lambda: fronts.http("POST", f"{TENANT}/batch/put", {"puts": puts}))()
+
+
 async def service(fronts: Fronts, number: int) -> Held:
     path = f"/v1/services/s{number % 100}/i{number}"
     held = await stored(fronts.http, path, {"port": 80, "ttl": "10m", "metadata": {f"m{key}": "v" * 500 for key in range(8)}})
@@ -261,6 +275,10 @@ ROWS = {
     "idempotency-keys": Row(idempotency_key, "idempotency keys"),
     "locks": Row(lock, "locks", buckets=64),
     "waiters": Row(lambda f, n: waiting(f.http, "POST", f"{TENANT}/locks/queue{n % 8}", {"ttl": "60s", "wait": "60s"}), "wait", buckets=64),
+    "queues": Row(queue, "quota", quota=32 * MIB),
+    "waiting-claims": Row(
+        lambda f, n: waiting(f.http, "POST", f"{TENANT}/queues/q{n % BUSY_QUEUES}/claim", {"wait": "60s"}), "wait", prepare=delayed_jobs,
+        wake=lambda f, n: f.http("POST", f"{TENANT}/queues/q{n}/jobs", {"value": text(SMALL)})),
     "leases": Row(lease, "leases", buckets=64),
     "watches": Row(watch, "watches", buckets=64, wake=change_watched),
     "wide-watches": Row(watch, "watches", buckets=1024, wake=change_watched),

@@ -22,6 +22,9 @@ public sealed class HeapTests
     [ProgramFact("python3"), Trait("Category", "Long")]
     public Task Server_SurvivesFloodsOfLargeReads() => RunAsync("values", TimeSpan.FromMinutes(30));
 
+    [ProgramFact("python3"), Trait("Category", "Long")]
+    public Task ManyQueuesSchedulesAndClaims_LeaveALockItsLease() => RunAsync("queues", TimeSpan.FromMinutes(20));
+
     private static Task CheckAsync(TimeSpan timeout, params string[] arguments) => RunAsync("heap", timeout, arguments);
 
     private static Task RunAsync(string scenario, TimeSpan timeout, params string[] arguments)
