@@ -277,7 +277,7 @@ ROWS = {
     "waiters": Row(lambda f, n: waiting(f.http, "POST", f"{TENANT}/locks/queue{n % 8}", {"ttl": "60s", "wait": "60s"}), "wait", buckets=64),
     "queues": Row(queue, "quota", quota=32 * MIB),
     "waiting-claims": Row(
-        lambda f, n: waiting(f.http, "POST", f"{TENANT}/queues/q{n % BUSY_QUEUES}/claim", {"wait": "60s"}), "wait", prepare=delayed_jobs,
+        lambda f, n: waiting(f.http, "POST", f"{TENANT}/queues/q{n % BUSY_QUEUES}/claim", {"wait": "60s"}), "wait", buckets=64, prepare=delayed_jobs,
         wake=lambda f, n: f.http("POST", f"{TENANT}/queues/q{n}/jobs", {"value": text(SMALL)})),
     "leases": Row(lease, "leases", buckets=64),
     "watches": Row(watch, "watches", buckets=64, wake=change_watched),
