@@ -51,7 +51,7 @@ public sealed class ListSilosTests
             (first with { RequiresClientCertificate = true }, "The setting --http-require"),
             (first with { Access = AccessMode.Audit }, "The access mode is on in dc1 and audit"),
             (first with { MemoryLimitBytes = 500 }, "The memory limit"),
-            (null, "The release is 0.4.0 in dc1 and 0.3"),
+            (first with { Release = "0.5.0" }, "The release is 0.4.0 in dc1 and 0.5.0"),
         ];
 
         Assert.All(cases, each => Assert.StartsWith(each.Text, Assert.Single(Compare(each.Second)).Text, StringComparison.Ordinal));

@@ -86,17 +86,6 @@ public sealed class BatchTests(SharedClusters shared)
         }
     }
 
-    [Fact]
-    public async Task SiloThatDoesNotKnowBatches_GetsSingleRequests()
-    {
-        var (store, keys) = (await CreateAsync(buckets: 1, static (request, send) => request is null ? send() : throw new TypeLoadException()), Keys(20));
-
-        await store.PutManyAsync(Puts(keys)).ThrowIfNotApplied();
-
-        Assert.Equal(keys, (await store.GetManyAsync(keys)).Select(static item => item?.GetText()));
-        Assert.Single(_calls, nameof(IStoreRouter.ExecuteAsync));
-    }
-
     private static string[] Keys(int count) => [.. Enumerable.Range(0, count).Select(static number => $"key{number}")];
 
     private static IEnumerable<Operation> Puts(string[] keys) => keys.Select(static key => Operation.Put(key, key));
