@@ -6,7 +6,7 @@ namespace OrleansStore;
 /// because the router then plans again under the same id. All plans of a request must share one key, whose bucket decides between them.
 /// </remarks>
 /// <param name="Content">The hash of the request.</param>
-/// <param name="Note">What the router needs to answer a repetition if this plan is applied; at most <see cref="MaxNoteBytes"/>.</param>
+/// <param name="Note">The data from which the router answers a repetition if this plan is applied; at most <see cref="MaxNoteBytes"/>.</param>
 internal sealed record Intent(UInt128 Content, byte[] Note)
 {
     public const int MaxNoteBytes = 1800;

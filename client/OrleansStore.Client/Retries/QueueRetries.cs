@@ -30,6 +30,11 @@ internal static class QueueRetries
                 {
                     return await send(ticket, timeout).ConfigureAwait(false);
                 }
+                catch (OutcomeUnknownException unknown) when (unknown.InnerException is StoreException { Code: ErrorCode.NotFound } missing)
+                {
+                    // A queue remembers this refusal, so it holds for the lost attempts too.
+                    throw missing;
+                }
                 catch (StoreException failure) when (isUnknown || failure is OutcomeUnknownException)
                 {
                     isUnknown = true;

@@ -40,7 +40,7 @@ internal sealed class WriteTicket
     public static bool IsUnknown(bool mayBeUnderWay, StoreException fault)
     {
         var isForAll = fault.Code is ErrorCode.IdempotencyMismatch or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.NotANumber
-            or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit or ErrorCode.DuplicateValue or ErrorCode.InvalidDocument or ErrorCode.NotFound;
+            or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit or ErrorCode.DuplicateValue or ErrorCode.InvalidDocument;
         return (mayBeUnderWay && !isForAll) || fault.Code == ErrorCode.OutcomeUnknown;
     }
 

@@ -39,7 +39,7 @@ internal sealed record ClaimBody(
 /// <param name="Now">With <c>due</c>: the time of the store.</param>
 internal sealed record ClaimAnswer(IReadOnlyList<ClaimedJob> Jobs, bool Alone = false, bool Drain = false, bool Due = false, WallTime? Now = null);
 
-/// <summary>What a bucket remembers of a claim, so that a repetition finds its jobs. This is a stored format.</summary>
+/// <summary>The note of a claim, by which a repetition finds its jobs. This is a stored format.</summary>
 /// <param name="Start">The part after <c>running/</c> with which all its receipts begin.</param>
 /// <param name="Alone">As in the answer.</param>
 internal sealed record ClaimNote(string Start, bool Alone);

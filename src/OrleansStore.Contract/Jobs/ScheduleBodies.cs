@@ -26,7 +26,7 @@ internal sealed record ScheduleEntry(
     string Id, [property: JsonConverter(typeof(RawJsonConverter))] JsonElement Value, WallTime Next, string? Cron = null, string? Zone = null,
     TimeSpan? Every = null, string? Local = null, string? Error = null);
 
-/// <summary>What a bucket remembers of the declaration of a schedule. This is a stored format.</summary>
+/// <summary>The note of a declaration, from which a repetition gets the same next time. This is a stored format.</summary>
 internal sealed record ScheduleNote(WallTime Next, string? Local = null);
 
 /// <summary>A page of schedules in the order of their ids.</summary>

@@ -54,6 +54,19 @@ public sealed class WorkerTests(LayerStore fixture) : IClassFixture<LayerStore>
     }
 
     [Fact]
+    public async Task Cancellation_WhoseAnswerIsLost_StillReportsAMissingJob()
+    {
+        var attempts = 0;
+        using var line = new LossyHandler(_ => Interlocked.Increment(ref attempts) == 1);
+        var options = new StoreClientOptions { Endpoints = [fixture.Server.Address], Timeout = TimeSpan.FromMinutes(1) };
+        using var lossy = new HttpStore(options, line, new SplitMix64(2), TimeProvider.System, NullLogger<HttpStore>.Instance);
+
+        Assert.False(await lossy.Queue<int>($"{Guid.NewGuid():N}").CancelAsync("ada"));
+
+        Assert.InRange(attempts, 2, int.MaxValue);
+    }
+
+    [Fact]
     public async Task Host_Throws_IfItsWorkerCannotStart()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);

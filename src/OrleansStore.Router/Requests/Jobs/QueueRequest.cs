@@ -91,7 +91,7 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
     protected QueueSteps CreateSteps(CancellationToken cancellationToken) =>
         new(Router.Queues, Keys, _context, cancellationToken) { TestTime = Router.Options.AllowsTestTime ? call.Now : null };
 
-    /// <summary>Returns what lets the buckets remember this request; null if it has no id, or if the store is at feature level 9.</summary>
+    /// <summary>Returns the intent by which the buckets remember this request; null if it has no id, or if the store is at feature level 9.</summary>
     /// <param name="key">The key of the job that the request names; null for none.</param>
     protected QueueIntent? FindIntent(StoreKey? key = null) =>
         _usesIntent ? new(identity, [.. Content, .. Encoding.UTF8.GetBytes(call.Schedule)], key ?? OwnAnchor) : null;
