@@ -33,6 +33,9 @@ internal sealed class HostTable(SiloTopology topology, SiloStorage storage, Host
     /// <summary>Returns the host for a message from a leader, which may have added this datacenter under a topology that is not known here yet.</summary>
     public BucketHost? GetOrAddAsMember(BucketId bucket) => GetOrAdd(bucket) ?? (Exists(bucket) ? Add(bucket) : null);
 
+    /// <summary>As <see cref="GetOrAddAsMember"/>, for a candidate, which may not know that the bucket has moved away.</summary>
+    public BucketHost? GetOrAddAsVoter(BucketId bucket) => topology.HasDeparted(bucket) ? null : GetOrAddAsMember(bucket);
+
     /// <summary>Unloads a bucket in any state. The task completes when its log is closed.</summary>
     public Task CloseAsync(BucketId bucket) => Find(bucket)?.CloseAsync() ?? Task.CompletedTask;
 

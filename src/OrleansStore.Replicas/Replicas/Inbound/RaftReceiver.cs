@@ -45,10 +45,14 @@ internal sealed class RaftReceiver(HostTable hosts, IMemberDirectory members, Pe
 
     public void StartTurns() => scheduler.Wake();
 
-    // Only a leader can know of a membership that this datacenter does not know yet. After a bucket has moved away, messages from other replicas that are
-    // unaware of the move would keep the local one awake.
-    private BucketHost? HostFor(RaftMessageType type, BucketId bucket) =>
-        type is RaftMessageType.Append or RaftMessageType.Heartbeat ? hosts.GetOrAddAsMember(bucket) : hosts.GetOrAddUnlessDeparted(bucket);
+    // A leader or a candidate can know of a membership that this silo does not: one that missed a split is a voter of a child that it has never stored.
+    // After a bucket has moved away, messages from other replicas that are unaware of the move would keep the local one awake.
+    private BucketHost? HostFor(RaftMessageType type, BucketId bucket) => type switch
+    {
+        RaftMessageType.Append or RaftMessageType.Heartbeat => hosts.GetOrAddAsMember(bucket),
+        RaftMessageType.PreVote or RaftMessageType.Vote => hosts.GetOrAddAsVoter(bucket),
+        _ => hosts.GetOrAddUnlessDeparted(bucket),
+    };
 
     // A message that a member forwards to its leader keeps its original sender.
     private bool IsFrom(DatacenterId from, in RaftMessage message) =>
