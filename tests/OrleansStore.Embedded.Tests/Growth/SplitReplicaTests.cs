@@ -122,6 +122,30 @@ public sealed class SplitReplicaTests
     }
 
     [Fact]
+    public void LeavingVoter_ThatNeverStoredTheChild_ElectsTheOneThatHasIt()
+    {
+        using var store = new SplittingStore(datacenters: 4, policy: new() { Synchronous = ["dc1", "dc2", "dc3"] });
+        store.HoldSnapshots(store.Child, 4);
+        var beforeSplit = store.StatusOf(1, store.Parent)!.Value.LastIndex;
+        store.Order(4);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)!.Value.LastIndex > beforeSplit);
+        store.Cluster.Kill(3);
+        store.Cluster.RunUntil(() => store.StatusOf(1, store.Parent)?.Splits == 1);
+        "abcde".ToList().ForEach(letter => store.WriteAll(new string(letter, 1_000)));
+        store.WriteAll("new");
+        Put(store.Cluster, 1, new KeyspaceWish(SplittingStore.Name) { Policy = new() { Synchronous = ["dc1", "dc2", "dc4"] } });
+        store.Cluster.World.RunFor(While);
+        store.Cluster.Kill(1);
+        store.Cluster.Kill(2);
+
+        store.Cluster.Start(3);
+        store.Cluster.Start(2);
+        store.Cluster.RunUntil(() => store.Cluster.Find(3)?.Buckets.Placement is { } map && map.Contains(store.Child) && !map.IsHeldBy(store.Child, new(3)));
+
+        store.AssertAll("new");
+    }
+
+    [Fact]
     public void Read_IsRefused_WhenItHasWaitedAcrossTheSplit()
     {
         using var store = new SplittingStore(usesTables: false);
