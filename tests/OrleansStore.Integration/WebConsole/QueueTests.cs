@@ -105,7 +105,8 @@ public sealed class QueueTests(ConsoleFixture console)
         await Expect(tab.Page.Locator("dialog")).ToHaveCountAsync(0);
         closed.SetResult();
 
-        await Expect(tab.Field("Counts")).ToContainTextAsync("Due44Delayed0");
+        // One request cancels 64 jobs.
+        await Expect(tab.Field("Counts")).ToContainTextAsync("Due236Delayed0");
     }
 
     [BrowserFact]
