@@ -9,7 +9,7 @@ using OrleansStore.Embedded;
 
 namespace OrleansStore.Cli.Tests.Transfer;
 
-/// <summary>What an export or a backup holds comes back whole, and nothing else is lost or repeated.</summary>
+/// <summary>Tests that imports and restores recreate their data, refuse incomplete files, and bring back completed jobs only on request.</summary>
 [Trait("Category", "Integration")]
 public sealed class RoundTripTests : IAsyncLifetime, IDisposable
 {
