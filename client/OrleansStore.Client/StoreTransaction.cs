@@ -178,11 +178,11 @@ public sealed class StoreTransaction
 
     /// <summary>Makes the round fail if its function returns before a write has succeeded, unless it has awaited that write.</summary>
     internal ValueTask Track(ValueTask write) =>
-        write.IsCompletedSuccessfully ? write : new(_round.Track(new RoundWrite.WithoutResult(write.AsTask())), token: 0);
+        write.IsCompletedSuccessfully ? write : new(_round.Track(write.AsTask()).WatchAsync());
 
     /// <inheritdoc cref="Track(ValueTask)"/>
     internal ValueTask<T> Track<T>(ValueTask<T> write) =>
-        write.IsCompletedSuccessfully ? write : new(_round.Track(new RoundWrite.WithResult<T>(write.AsTask())), token: 0);
+        write.IsCompletedSuccessfully ? write : new(_round.Track(write.AsTask()).WatchAsync<T>());
 
     /// <inheritdoc cref="TransactRound.DependOn"/>
     internal void DependOn(Guard guard) => _round.DependOn(Qualify(guard));

@@ -49,6 +49,31 @@ public sealed class DroppedWriteTests(LayerStore fixture) : IClassFixture<LayerS
         Assert.Equal(failure is not null, before.SequenceEqual(after));
     }
 
+    [Theory]
+    [InlineData("never", false)]
+    [InlineData("await", true)]
+    [InlineData("await all", true)]
+    public async Task RefusedWriteBehindATask_PreventsTheCommit_UnlessTheFunctionHasCaughtIt(string awaits, bool commits)
+    {
+        var users = await _store.OpenUsersAsync();
+        await users.PutAsync("1", new User("a@x"));
+
+        var failure = await Record.ExceptionAsync(async () => await _store.TransactAsync(async tx =>
+        {
+            Task[] puts = [users.In(tx).PutAsync("2", new User("a@x")).AsTask(), users.In(tx).PutAsync("3", new User("b@x")).AsTask()];
+            await Until.TrueAsync("both puts have ended", () => puts.All(static put => put.IsCompleted));
+            if (awaits != "never")
+            {
+                await Assert.ThrowsAsync<UniqueIndexException>(() => awaits == "await" ? puts[0] : Task.WhenAll(puts));
+            }
+
+            tx.Put("billed", "2");
+        }));
+
+        Assert.Equal(commits ? null : typeof(UniqueIndexException), failure?.InnerException?.GetType() ?? failure?.GetType());
+        Assert.Equal((commits, commits ? 2 : 1), (await _store.GetTextAsync("billed") is not null, (int)await users.CountAsync()));
+    }
+
     [Fact]
     public async Task FailedWrite_FailsTheCompletion_UnlessItWasAwaited()
     {

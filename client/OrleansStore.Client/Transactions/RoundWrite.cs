@@ -1,47 +1,43 @@
-using System.Threading.Tasks.Sources;
-
 namespace OrleansStore.Client.Transactions;
 
-/// <summary>A write of a round that first has to read, or that has failed. The compiler does not notice if a synchronous function drops its task.</summary>
-internal abstract class RoundWrite(Task task)
+/// <summary>A write of a round that first has to read, or that has failed. The compiler does not notice if a function drops its task.</summary>
+/// <remarks>
+/// The function has seen a failure if an <c>await</c> has thrown it again. A task does not report that, and a source of a <see cref="ValueTask"/> cannot tell
+/// <c>await</c> from <c>AsTask</c>. The exception does report it: its stack trace ends with the method that has caught it last. If that is in doubt, the
+/// write counts as dropped, and nothing is committed.
+/// </remarks>
+internal sealed class RoundWrite(Task task)
 {
-    private volatile bool _isAwaited;
+    private volatile Caught? _caught;
 
     /// <summary>Whether the write is not part of the round, and its caller does not know that.</summary>
-    public bool IsDropped => !_isAwaited && !task.IsCompletedSuccessfully;
+    public bool IsDropped => !task.IsCompletedSuccessfully && (_caught is not { } caught || CatcherOf(caught.Failure) == caught.Catcher);
 
-    public Exception? Failure => task.Exception?.InnerException;
+    public Exception? Failure => _caught?.Failure;
 
-    public ValueTaskSourceStatus GetStatus(short token) => task.Status switch
+    /// <summary>Returns the task for the caller. It ends as the write does, but only after a failure has been recorded.</summary>
+    public Task WatchAsync() => RecordAsync(task).Unwrap();
+
+    /// <inheritdoc cref="WatchAsync()"/>
+    public Task<T> WatchAsync<T>() => RecordAsync((Task<T>)task).Unwrap();
+
+    private static string? CatcherOf(Exception failure) => failure.StackTrace?.Split('\n')[^1];
+
+    private async Task<TTask> RecordAsync<TTask>(TTask write)
+        where TTask : Task
     {
-        TaskStatus.RanToCompletion => ValueTaskSourceStatus.Succeeded,
-        TaskStatus.Faulted => ValueTaskSourceStatus.Faulted,
-        TaskStatus.Canceled => ValueTaskSourceStatus.Canceled,
-        _ => ValueTaskSourceStatus.Pending,
-    };
-
-    public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        task.ConfigureAwait(flags.HasFlag(ValueTaskSourceOnCompletedFlags.UseSchedulingContext)).GetAwaiter().OnCompleted(() => continuation(state));
-
-    public void GetResult(short token)
-    {
-        _isAwaited = true;
-        task.GetAwaiter().GetResult();
-    }
-
-    internal sealed class WithoutResult(Task task) : RoundWrite(task), IValueTaskSource;
-
-    internal sealed class WithResult<T> : RoundWrite, IValueTaskSource<T>
-    {
-        private readonly Task<T> _task;
-
-        public WithResult(Task<T> task)
-            : base(task) => _task = task;
-
-        T IValueTaskSource<T>.GetResult(short token)
+        try
         {
-            GetResult(token);
-            return _task.Result;
+            await write.ConfigureAwait(false);
         }
+        catch (Exception failure)
+        {
+            // The returned task carries the failure to the caller.
+            _caught = new Caught(failure, CatcherOf(failure));
+        }
+
+        return write;
     }
+
+    private sealed record Caught(Exception Failure, string? Catcher);
 }

@@ -128,9 +128,9 @@ internal sealed class TransactRound(RoundReader reader, StorePlace place)
         }
     }
 
-    public T Track<T>(T write)
-        where T : RoundWrite
+    public RoundWrite Track(Task task)
     {
+        var write = new RoundWrite(task);
         lock (_gate)
         {
             _startedWrites.Add(write);
