@@ -20,6 +20,9 @@ internal sealed class ContractRules(bool reflects)
     /// <summary>The members that no read restores, and that may show a private field instead of being computed from stored members.</summary>
     public ConcurrentQueue<JsonPropertyInfo> Suspects { get; } = [];
 
+    /// <summary>Whether a contract for writing may omit a member that a read would give another value.</summary>
+    public bool OmitsAtRisk { get; private set; }
+
     public static bool OnlyWrites(JsonTypeInfo type) => type.ElementType is { } element && element != type.Type
         ? type.Options.TryGetTypeInfo(element, out var inner) && OnlyWrites(inner)
         : type is { OriginatingResolver: JsonSerializerContext, Kind: JsonTypeInfoKind.Object, Type.IsAbstract: false, Properties.Count: 0 }
@@ -27,11 +30,16 @@ internal sealed class ContractRules(bool reflects)
 
     /// <summary>Whether programs read a value as another type: it is anonymous, or a collection such as the result of <c>OrderBy</c>.</summary>
     public static bool IsProjection(JsonTypeInfo type) => type.Type.Name.Contains("AnonymousType", StringComparison.Ordinal)
-        || (type.Kind != JsonTypeInfoKind.Object && MayBeUnreadable(type));
+        || (type.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary && MayBeUnreadable(type));
 
     /// <summary>Whether System.Text.Json can write values of a type that it cannot read.</summary>
     public static bool MayBeUnreadable(JsonTypeInfo type)
     {
+        if (type.Kind == JsonTypeInfoKind.Union)
+        {
+            return true;
+        }
+
         if (type.Kind == JsonTypeInfoKind.Object)
         {
             var parameters = type.Properties.Count(static member => member.AssociatedParameter is { IsMemberInitializer: false });
@@ -63,6 +71,14 @@ internal sealed class ContractRules(bool reflects)
             storage?.GuardGetter(member);
         }
 
+        OmitsAtRisk = OmitsAtRisk || type.Properties.Any(member => OmittedDefaults.IsAtRisk(type, member));
+        if (type.Properties.FirstOrDefault(static member => member.IsExtensionData) is { Get: not null } extension)
+        {
+            var names = type.Properties.Where(static member => member is { IsExtensionData: false, Get: not null }).Select(static member => member.Name)
+                .ToHashSet(JsonMerge.Names);
+            type.OnSerializing += value => RefuseRepeatedNames(extension, names, value);
+        }
+
         if (type.PolymorphismOptions?.DerivedTypes.FirstOrDefault(each => each.TypeDiscriminator is null && each.DerivedType != type.Type)
             is { DerivedType: { } unnamed })
         {
@@ -73,7 +89,8 @@ internal sealed class ContractRules(bool reflects)
         {
             type.OnSerializing = static _ => throw new RefusalException("An ImmutableStack would be read in reverse. Give the member a [JsonConverter].");
         }
-        else if (type.Kind != JsonTypeInfoKind.None && !IsOfFramework(type.Type) && (type.Kind != JsonTypeInfoKind.Object || !type.Type.IsSealed))
+        else if (type.Kind is not (JsonTypeInfoKind.None or JsonTypeInfoKind.Union) && !IsOfFramework(type.Type)
+            && (type.Kind != JsonTypeInfoKind.Object || !type.Type.IsSealed))
         {
             type.OnSerializing += value => RefuseUnwrittenMembers(type, value.GetType());
         }
@@ -115,6 +132,22 @@ internal sealed class ContractRules(bool reflects)
     }
 
     private static bool IsOfFramework(Type type) => type.Namespace?.Split('.')[0] == nameof(System);
+
+    /// <summary>Refuses extension data with the name of a member, because a read could not tell which of both is meant.</summary>
+    private static void RefuseRepeatedNames(JsonPropertyInfo extension, HashSet<string> names, object owner)
+    {
+        var keys = extension.Get!(owner) switch
+        {
+            IEnumerable<KeyValuePair<string, JsonElement>> elements => elements.Select(static each => each.Key),
+            IEnumerable<KeyValuePair<string, object>> objects => objects.Select(static each => each.Key),
+            IEnumerable<KeyValuePair<string, System.Text.Json.Nodes.JsonNode>> nodes => nodes.Select(static each => each.Key),
+            _ => [],
+        };
+        if (keys.FirstOrDefault(names.Contains) is { } name)
+        {
+            throw RefusalException.Of(extension, $"has the entry '{name}', which is also the name of a member. Set the member instead.");
+        }
+    }
 
     /// <summary>Removes the public fields that are no state, and returns the members that System.Text.Json writes but does not read.</summary>
     private List<(JsonPropertyInfo Member, MemberStorage? Storage)> Prepare(JsonTypeInfo type)

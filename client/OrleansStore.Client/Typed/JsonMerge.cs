@@ -1,16 +1,33 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace OrleansStore.Client.Typed;
 
-/// <summary>Carries the members that a type lacks from a stored value into its update. It keeps a member if it is sure, and otherwise throws.</summary>
+/// <summary>
+/// Carries from a stored value into its update the members that the type lacks, the spelling of names, and the text of unchanged values. It keeps a member if
+/// it is sure, and otherwise throws.
+/// </summary>
 /// <remarks>
 /// It compares three values: <c>stored</c>, <c>known</c>, which is the stored value after the type has read and written it, and <c>updated</c>. An object is
 /// identified by its place. An element of a list has no such identity, so it is recognized only while it is unchanged.
 /// </remarks>
-internal static class JsonMerge
+internal sealed class JsonMerge
 {
+    private readonly Utf8JsonWriter _writer;
+    private readonly StoredSpelling _spelling;
+
+    // Comments and trailing commas must not get into a value that other programs read.
+    private readonly bool _mayCopyText;
+
+    private JsonMerge(Utf8JsonWriter writer, StoredSpelling spelling, JsonSerializerOptions options)
+    {
+        _writer = writer;
+        _spelling = spelling;
+        _mayCopyText = options is { AllowTrailingCommas: false, ReadCommentHandling: JsonCommentHandling.Disallow };
+    }
+
     public static StringComparer Names => StringComparer.OrdinalIgnoreCase;
 
     public static ReadOnlyMemory<byte> Of(ReadOnlySpan<byte> stored, byte[] known, byte[] updated, JsonTypeInfo type)
@@ -26,7 +43,8 @@ internal static class JsonMerge
         };
         using (var writer = new Utf8JsonWriter(buffer, format))
         {
-            Write(writer, new(Parse(stored, options), Parse(known, options), type, "$"), Parse(updated, options));
+            var root = new StoredPlace(Parse(stored, options), Parse(known, options), type, "$", IsRead: true);
+            new JsonMerge(writer, new StoredSpelling(root), options).Write(root, type, Parse(updated, options));
         }
 
         return buffer.WrittenMemory;
@@ -42,114 +60,135 @@ internal static class JsonMerge
         return name => members.Contains(name) ? members[name].OrderBy(member => member.Name == name).Last().Value : null;
     }
 
-    private static void Write(Utf8JsonWriter writer, Place? place, JsonElement updated)
+    public static RefusalException Unsure(string path, string reason) => new(
+        $"The stored member {path}, which the type lacks, cannot be kept: {reason}. Add it to the type, or a member with [JsonExtensionData], or use a put.");
+
+    /// <summary>Pairs each updated element with the stored element that it equals, or else with one that is gone, or with null.</summary>
+    private static List<(StoredPlace? Source, JsonElement Element)> Match(StoredPlace list, JsonElement[] updated)
     {
-        if (place is null || place.Stored.ValueKind != updated.ValueKind || !place.FindUnknown().Any() || place.HasAnotherType(updated))
-        {
-            updated.WriteTo(writer);
-        }
-        else if (updated.ValueKind == JsonValueKind.Array)
-        {
-            writer.WriteStartArray();
-            Match(place, [.. updated.EnumerateArray()]).ForEach(pair => Write(writer, pair.Source, pair.Element));
-            writer.WriteEndArray();
-        }
-        else
-        {
-            // Other readers may need a discriminator to come first.
-            var (after, first) = (MembersOf(updated), place.Stored.EnumerateObject().First().Name);
-            var kept = place.OwnUnknown().Where(member => after(member.Name) is null).ToLookup(member => member.Name is ['$', ..] || member.Name == first);
-            var find = place.Members();
-            writer.WriteStartObject();
-            kept[true].ToList().ForEach(member => Keep(writer, place, member));
-            foreach (var member in updated.EnumerateObject())
-            {
-                writer.WritePropertyName(member.Name);
-                Write(writer, find(member.Name), member.Value);
-            }
-
-            kept[false].ToList().ForEach(member => Keep(writer, place, member));
-            writer.WriteEndObject();
-        }
-    }
-
-    private static void Keep(Utf8JsonWriter writer, Place place, JsonProperty member)
-    {
-        var text = member.Value.GetRawText();
-        if (place.Known.TryGetProperty("$id", out _)
-            && (text.Contains("\"$id\"", StringComparison.Ordinal) || text.Contains("\"$ref\"", StringComparison.Ordinal)))
-        {
-            throw Unsure($"{place.Path}.{member.Name}", "it has references, which a write numbers anew");
-        }
-
-        member.WriteTo(writer);
-    }
-
-    /// <summary>Pairs each updated element with the stored element that it equals, or with null if it is new.</summary>
-    private static List<(Place? Source, JsonElement Element)> Match(Place list, JsonElement[] updated)
-    {
-        var sources = list.Elements().GroupBy(static element => element.Known.GetRawText()).ToDictionary(static same => same.Key, static same => same.ToList());
-        var left = sources.ToDictionary(static same => same.Key, static same => new Queue<Place>(same.Value));
-        List<(Place? Source, JsonElement Element)> pairs =
+        var elements = list.Elements().ToList();
+        var sources = elements.GroupBy(static element => element.Known.GetRawText()).ToDictionary(static same => same.Key, static same => same.ToList());
+        var left = sources.ToDictionary(static same => same.Key, static same => new Queue<StoredPlace>(same.Value));
+        List<(StoredPlace? Source, JsonElement Element)> pairs =
             [.. updated.Select(element => (left.GetValueOrDefault(element.GetRawText()) is { Count: > 0 } same ? same.Dequeue() : null, element))];
 
         // An element that is gone may have been changed into a new one. And of several that the type cannot tell apart, any may be the one that is gone.
         var hasNew = pairs.Exists(static pair => pair.Source is null);
         var doubtful = sources.Where(same => left[same.Key].Count is > 0 and var gone
             && (hasNew || (gone < same.Value.Count && same.Value.DistinctBy(static element => element.Stored.GetRawText()).Count() > 1)));
-        return doubtful.SelectMany(static same => same.Value).SelectMany(static element => element.FindUnknown()).FirstOrDefault() is { } path
-            ? throw Unsure(path, "the list has changed, so it is not certain to which element it belongs")
-            : pairs;
-    }
-
-    private static RefusalException Unsure(string path, string reason) => new(
-        $"The stored member {path}, which the type lacks, cannot be kept: {reason}. Add it to the type, or a member with [JsonExtensionData], or use a put.");
-
-    /// <summary>One value within the stored and the known JSON, with its contract; null within a value that has a converter.</summary>
-    private sealed record Place(JsonElement Stored, JsonElement Known, JsonTypeInfo? Declared, string Path)
-    {
-        private string? Discriminator => Declared?.PolymorphismOptions?.TypeDiscriminatorPropertyName;
-
-        private JsonTypeInfo? Type =>
-            TypeNameIn(Known) is { } name && Declared!.PolymorphismOptions!.DerivedTypes.FirstOrDefault(each => $"{each.TypeDiscriminator}" == name) is var type
-                ? ContractOf(type.DerivedType)
-                : Declared;
-
-        public bool HasAnotherType(JsonElement updated) => TypeNameIn(Known) != TypeNameIn(updated);
-
-        /// <summary>Returns the paths of the unknown members at any depth.</summary>
-        public IEnumerable<string> FindUnknown() => Stored.ValueKind != Known.ValueKind ? [] : Stored.ValueKind switch
+        if (doubtful.SelectMany(static same => same.Value).SelectMany(static element => element.FindUnknown()).FirstOrDefault() is { } path)
         {
-            JsonValueKind.Array => Elements().SelectMany(static element => element.FindUnknown()),
-            JsonValueKind.Object when Members() is var find => OwnUnknown().Select(member => $"{Path}.{member.Name}")
-                .Concat(Known.EnumerateObject().SelectMany(member => find(member.Name)?.FindUnknown() ?? [])),
-            _ => [],
-        };
-
-        // A member that the type only reads, such as the former name of another one, is used up by the read.
-        public IEnumerable<JsonProperty> OwnUnknown() => Type?.Kind != JsonTypeInfoKind.Dictionary && MembersOf(Known) is var known
-            ? Stored.EnumerateObject().Where(member => known(member.Name) is null && MemberOf(member.Name) is null or { Set: null, AssociatedParameter: null })
-            : [];
-
-        public Func<string, Place?> Members()
-        {
-            var (stored, known, elements) = (MembersOf(Stored), MembersOf(Known), Type?.Kind == JsonTypeInfoKind.Dictionary ? Type.ElementType : null);
-            return name => (elements is null || Known.TryGetProperty(name, out _)) && stored(name) is { } before && known(name) is { } read
-                ? new(before, read, ContractOf(elements ?? (MemberOf(name) is { CustomConverter: null } member ? member.PropertyType : null)), $"{Path}.{name}")
-                : null;
+            throw Unsure(path, "the list has changed, so it is not certain to which element it belongs");
         }
 
-        public IEnumerable<Place> Elements() =>
-            Stored.GetArrayLength() == Known.GetArrayLength() || Stored.EnumerateArray().All(static element => element.ValueKind != JsonValueKind.Object)
-                ? Stored.EnumerateArray().Zip(Known.EnumerateArray())
-                    .Select((pair, i) => new Place(pair.First, pair.Second, ContractOf(Type?.ElementType), $"{Path}[{i}]"))
-                : throw Unsure($"{Path}[*]", "the type reads another number of elements than are stored");
+        // The elements that are gone have no unknown members. They lend only names, and texts that mean the same, so a wrong pair changes no value.
+        var unmatched = left.Values.SelectMany(static same => same).ToHashSet(ReferenceEqualityComparer.Instance);
+        var lenders = new Queue<StoredPlace>(elements.Where(unmatched.Contains));
+        return pairs.ConvertAll(pair => pair.Source is null && lenders.TryDequeue(out var lender) ? (lender, pair.Element) : pair);
+    }
 
-        private string? TypeNameIn(JsonElement value) =>
-            Discriminator is { } name && value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var found) ? found.ToString() : null;
+    private void Write(StoredPlace? place, JsonTypeInfo? declared, JsonElement updated)
+    {
+        if (place is { IsAsWritten: false } && place.MeansTheSameAs(updated))
+        {
+            Copy(place.Stored);
+            return;
+        }
 
-        private JsonPropertyInfo? MemberOf(string name) => Type?.Properties.FirstOrDefault(member => Names.Equals(member.Name, name));
+        var hasParts = updated.ValueKind is JsonValueKind.Object or JsonValueKind.Array;
+        if (!hasParts || (place is null or { IsAsWritten: true } && !_spelling.Differs))
+        {
+            updated.WriteTo(_writer);
+            return;
+        }
 
-        private JsonTypeInfo? ContractOf(Type? type) => type is null ? null : Declared!.Options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
+        // A value of another derived type or case inherits nothing.
+        var type = StoredPlace.ActualContract(declared, updated);
+        var source = place?.Stored.ValueKind == updated.ValueKind && place.Known.ValueKind == updated.ValueKind && place.Type == type ? place : null;
+        if (updated.ValueKind == JsonValueKind.Array)
+        {
+            WriteArray(source, type, updated);
+        }
+        else
+        {
+            WriteObject(source, type, updated);
+        }
+    }
+
+    private void WriteArray(StoredPlace? place, JsonTypeInfo? type, JsonElement updated)
+    {
+        var contract = StoredPlace.ContractWithin(type, member: null);
+        JsonElement[] elements = [.. updated.EnumerateArray()];
+        var pairs = place is null ? [.. elements.Select(static each => ((StoredPlace?)null, each))] : Match(place, elements);
+        _writer.WriteStartArray();
+        foreach (var (source, element) in pairs)
+        {
+            Write(source, contract, element);
+        }
+
+        _writer.WriteEndArray();
+    }
+
+    private void WriteObject(StoredPlace? place, JsonTypeInfo? type, JsonElement updated)
+    {
+        // Other readers may need a discriminator to come first.
+        var first = place?.Stored.EnumerateObject().Select(static member => member.Name).FirstOrDefault();
+        var kept = (place is null ? [] : KeptMembers(place, updated)).ToLookup(member => member.Name is ['$', ..] || member.Name == first);
+        var find = place?.Members();
+        _writer.WriteStartObject();
+        kept[true].ToList().ForEach(Keep);
+        foreach (var member in updated.EnumerateObject())
+        {
+            var source = find?.Invoke(member.Name);
+            var own = StoredPlace.MemberOf(type, member.Name);
+            var contract = own is not null || type?.Kind == JsonTypeInfoKind.Dictionary ? StoredPlace.ContractWithin(type, own) : null;
+            _writer.WritePropertyName(source?.Name ?? (own is null ? member.Name : _spelling.NameOf(own)));
+            Write(source?.Place, contract, member.Value);
+        }
+
+        kept[false].ToList().ForEach(Keep);
+        _writer.WriteEndObject();
+    }
+
+    /// <summary>Returns the stored members of an object that its update does not replace.</summary>
+    private static IEnumerable<JsonProperty> KeptMembers(StoredPlace place, JsonElement updated)
+    {
+        var after = MembersOf(updated);
+        foreach (var member in place.Unwritten().Where(member => place.IsUnknown(member) || place.IsOmittedDefault(member)))
+        {
+            var text = member.Value.GetRawText();
+            if (place.Known.TryGetProperty("$id", out _)
+                && (text.Contains("\"$id\"", StringComparison.Ordinal) || text.Contains("\"$ref\"", StringComparison.Ordinal)))
+            {
+                throw Unsure($"{place.Path}.{member.Name}", "it has references, which a write numbers anew");
+            }
+
+            if (after(member.Name) is null)
+            {
+                yield return member;
+            }
+            else if (place.Type is { Kind: JsonTypeInfoKind.Object, Options.PropertyNameCaseInsensitive: false } && !updated.TryGetProperty(member.Name, out _))
+            {
+                throw Unsure($"{place.Path}.{member.Name}", "the type writes the same name in another case, and reads only exact names");
+            }
+        }
+    }
+
+    private void Keep(JsonProperty member)
+    {
+        _writer.WritePropertyName(member.Name);
+        Copy(member.Value);
+    }
+
+    private void Copy(JsonElement stored)
+    {
+        if (_mayCopyText)
+        {
+            _writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(stored), skipInputValidation: true);
+        }
+        else
+        {
+            stored.WriteTo(_writer);
+        }
     }
 }

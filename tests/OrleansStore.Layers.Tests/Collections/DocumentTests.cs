@@ -179,7 +179,7 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
 
         Assert.Contains("$.Lines[1].n", unsure.Message);
         Assert.Equal(
-            """{"Owner":null,"Lines":[{"Item":"z","n":3},{"Item":"y","n":2},{"Item":"w"}],"extra":[1.50]}""", await _store.GetTextAsync("carts/@doc/1"));
+            """{"owner":null,"lines":[{"item":"z","n":3},{"item":"y","n":2},{"item":"w"}],"extra":[1.50]}""", await _store.GetTextAsync("carts/@doc/1"));
         Assert.Null(await carts.UpdateAsync("2", cart => cart));
     }
 

@@ -119,7 +119,7 @@ public sealed class ShapeTests(LayerStore fixture) : IClassFixture<LayerStore>
 
         Assert.Equal("1", (await Assert.ThrowsAsync<UnreadableDocumentException>(() => orders.MigrateAsync())).DocumentId);
 
-        Assert.Equal("""{"Price":3,"Quantity":0,"$version":2}""", await _store.GetTextAsync("orders/@doc/2"));
+        Assert.Equal("""{"price":3,"quantity":0,"$version":2}""", await _store.GetTextAsync("orders/@doc/2"));
         Assert.Equal("{}", await _store.GetTextAsync("orders/@doc/1"));
     }
 
