@@ -32,6 +32,10 @@ public sealed class OpenApiTests : IAsyncLifetime
     public async Task DisposeAsync() => await _host.DisposeAsync();
 
     [Fact]
+    public async Task Document_IsSmall_BecauseItsOperationsShareComponents() =>
+        Assert.InRange((await _host.GetAsync("/openapi/v1.json")).Body.Length, 1, 699_999);
+
+    [Fact]
     public void Operations_HaveUniqueIds_TheirPathParameters_AndASuccessResponse()
     {
         var operations = _document.Paths.SelectMany(path => path.Value.Operations!.Values, (path, operation) => (path.Key, operation)).ToList();

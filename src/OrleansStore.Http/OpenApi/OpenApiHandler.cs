@@ -1,4 +1,7 @@
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
@@ -18,6 +21,8 @@ namespace OrleansStore.Http.OpenApi;
 internal sealed class OpenApiHandler(Func<IEnumerable<Endpoint>> endpoints)
 {
     private const string DocumentName = "v1";
+
+    private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly Lazy<Task<byte[]>> _document = new(() => GenerateAsync(endpoints()));
 
@@ -52,6 +57,8 @@ internal sealed class OpenApiHandler(Func<IEnumerable<Endpoint>> endpoints)
             Description = "A strongly consistent key-value store over several datacenters. Every datacenter serves every key. An unlisted path gets 404.",
             License = new() { Name = "MIT", Identifier = "MIT" },
         };
-        return Encoding.UTF8.GetBytes(await document.SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_1) + "\n");
+        var tree = JsonNode.Parse(await document.SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_1))!;
+        SharedComponents.Extract(tree);
+        return Encoding.UTF8.GetBytes(tree.ToJsonString(Compact) + "\n");
     }
 }
