@@ -26,7 +26,7 @@ internal static class FileStepJson
     /// <exception cref="MalformedJsonException">The body is invalid.</exception>
     public static ImmutableArray<(int Number, uint? Crc32C)>? ReadChosenParts(ReadOnlySpan<byte> body)
     {
-        var json = new StrictJson(body.IsEmpty ? "{}"u8 : body);
+        var json = new StrictJson(body.IsEmpty ? "{}"u8 : body) { OmitsNulls = true };
         ImmutableArray<(int Number, uint? Crc32C)>? parts = null;
         for (var seen = json.StartObject(); json.TryReadName(seen, CommitUploadNames, out _);)
         {

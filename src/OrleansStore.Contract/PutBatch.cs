@@ -20,7 +20,7 @@ internal sealed record PutBatch(ImmutableArray<Operation> Puts, bool IfAbsent)
     /// <exception cref="MalformedJsonException">The body is invalid.</exception>
     public static PutBatch Read(ReadOnlySpan<byte> body, int maxValueBytes)
     {
-        var json = new StrictJson(body);
+        var json = new StrictJson(body) { OmitsNulls = true };
         var (puts, ifAbsent) = (ImmutableArray<Operation>.Empty, false);
         for (var seen = json.StartObject(); json.TryReadName(seen, Names, out var name);)
         {

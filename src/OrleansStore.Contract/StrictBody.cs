@@ -5,8 +5,8 @@ namespace OrleansStore.Contract;
 
 /// <summary>Reads the body of a request, and rejects everything that its type does not declare.</summary>
 /// <remarks>
-/// The serializer's own messages name .NET types, and it accepts null for an optional member. So the structure of the body is checked first. The members of
-/// a request are numbers, booleans, strings, maps of strings, arrays of strings or objects, or any JSON.
+/// The serializer's own messages name .NET types, so the structure of the body is checked first. The members of a request
+/// are numbers, booleans, strings, maps of strings, arrays of strings or objects, or any JSON.
 /// </remarks>
 internal static class StrictBody
 {
@@ -56,8 +56,8 @@ internal static class StrictBody
 
     private static void CheckType(ref StrictJson json, JsonPropertyInfo member)
     {
-        // Only a member with a setter can tell null from a missing value.
-        if (json.TokenType == JsonTokenType.Null && member.AssociatedParameter is null)
+        // Null counts as omitted. Only a member with a setter can tell the two apart.
+        if (json.TokenType == JsonTokenType.Null && member.IsSetNullable)
         {
             return;
         }

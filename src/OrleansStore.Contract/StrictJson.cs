@@ -26,6 +26,9 @@ internal ref struct StrictJson
         Advance();
     }
 
+    /// <summary>Whether a declared member that is null counts as omitted. Generated clients send null for members that are not set.</summary>
+    public bool OmitsNulls { get; init; }
+
     /// <summary>The type of the current value.</summary>
     public readonly JsonTokenType TokenType => _reader.TokenType;
 
@@ -43,20 +46,30 @@ internal ref struct StrictJson
     /// <param name="seen">The names already seen.</param>
     /// <param name="known">The names allowed; empty for a map, which may have any names.</param>
     /// <param name="name">The member's name, if the result is true.</param>
+    /// <param name="keptNull">The member for which null is a value despite <see cref="OmitsNulls"/>, if there is one.</param>
     /// <returns>False at the end of the object.</returns>
-    public bool TryReadName(HashSet<string> seen, ReadOnlySpan<string> known, out string name)
+    public bool TryReadName(HashSet<string> seen, ReadOnlySpan<string> known, out string name, string? keptNull = null)
     {
-        name = string.Empty;
-        if (!MoveNext(isFirst: seen.Count == 0))
+        for (var isFirst = seen.Count == 0; MoveNext(isFirst); isFirst = false)
         {
-            return false;
+            name = ReadText();
+            _path.Add(known.Contains(name) ? name
+                : known.IsEmpty ? Shorten(name).Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal)
+                : throw Error($"The member '{Shorten(name)}' is unknown. Use {string.Join(", ", known.ToArray())}."));
+            if (seen.Contains(name))
+            {
+                throw Error($"The member '{Shorten(name)}' is given twice.");
+            }
+
+            Advance();
+            if (!OmitsNulls || TokenType != JsonTokenType.Null || known.IsEmpty || name == keptNull)
+            {
+                return seen.Add(name);
+            }
         }
 
-        name = ReadText();
-        _path.Add(known.Contains(name) ? name
-            : known.IsEmpty ? Shorten(name).Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal)
-            : throw Error($"The member '{Shorten(name)}' is unknown. Use {string.Join(", ", known.ToArray())}."));
-        return seen.Add(name) ? Advance() : throw Error($"The member '{Shorten(name)}' is given twice.");
+        name = string.Empty;
+        return false;
     }
 
     /// <summary>Moves to an element of an array. For index 0, the current value must be the array.</summary>

@@ -32,7 +32,7 @@ internal sealed record GuardBody(
 /// <param name="Text">Compares the value, given as plain text.</param>
 /// <param name="Exists">Compares whether there is a record.</param>
 /// <param name="Count">Compares the number of records with the prefix.</param>
-/// <param name="Lease">Compares the lease of the record. Null stands for no lease.</param>
+/// <param name="Lease">Compares the lease of the record. If no other field is given, null stands for no lease.</param>
 /// <param name="Op">The operator: <c>=</c> (the default), <c>!=</c>, <c>&lt;</c> or <c>&gt;</c>.</param>
 /// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
 /// <param name="File">The path of a file, in place of <c>key</c>. Its <c>version</c> is its revision, and its bytes cannot be compared.</param>

@@ -38,7 +38,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
     /// <exception cref="MalformedJsonException">The body is not a transaction, or one of its limits is exceeded.</exception>
     public ParsedTransaction Read(ReadOnlySpan<byte> body)
     {
-        var json = new StrictJson(body);
+        var json = new StrictJson(body) { OmitsNulls = true };
         var seen = json.StartObject();
         ImmutableArray<Operation> operations = [];
         ImmutableArray<Operation> otherwise = default;
@@ -83,7 +83,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
     /// <exception cref="MalformedJsonException">It is invalid.</exception>
     public static Guard ReadCompare(ReadOnlySpan<byte> body)
     {
-        var json = new StrictJson(body);
+        var json = new StrictJson(body) { OmitsNulls = true };
         var members = new TransactionReader(StoreLimits.MaxValueBytes, ValueText.ParseKey, ValueText.ParseTimeToLive).ReadMembers(ref json, CompareNames);
         return Bound(ToCompare(json, members), members);
     }
@@ -233,8 +233,13 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
     {
         var members = new Members { Operator = CompareOperator.Equal, By = 1, Min = long.MinValue, Max = long.MaxValue };
         var seen = json.StartObject();
-        while (json.TryReadName(seen, names, out var name))
+        while (json.TryReadName(seen, names, out var name, keptNull: "lease"))
         {
+            if (json.TokenType == JsonTokenType.Null)
+            {
+                continue;
+            }
+
             if (names == CompareNames && ComparedNames.Contains(name))
             {
                 members.Compared = members.Compared is null ? name : throw json.Error("A compare has one field. Use a second compare for this one.");
@@ -243,6 +248,8 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             members = ReadMember(json, name, members);
         }
 
+        // A lease of null stands for no lease, unless the compare has another field.
+        members.Compared ??= names == CompareNames && seen.Contains("lease") ? "lease" : null;
         if (!members.Start.IsDefault || !members.End.IsDefault)
         {
             var range = members.Key.IsDefault || members.IsPrefix
@@ -268,13 +275,11 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         "value" => members with { Value = CheckValue(json, json.ReadBytes()) },
         "text" => members with { Value = CheckValue(json, Encoding.UTF8.GetBytes(json.ReadText())) },
         "contentType" => members with { ContentType = ReadContentType(json) },
-        "ttl" or "expires" when json.TokenType == JsonTokenType.Null => members,
         "ttl" or "expires" when members.Expiry is not null => throw json.Error("The expiry is given twice. Give either 'ttl' or 'expires'."),
         "ttl" => members with { Expiry = json.ReadText(parseTimeToLive) },
         "expires" => json.ReadText(ValueText.ParseTime) is var end && end > WallTime.Zero
             ? members with { Expiry = Expiry.At(end) }
             : throw json.Error("The time must be after 1970-01-01T00:00:00Z."),
-        "lease" when members.Compared == name && json.TokenType == JsonTokenType.Null => members,
         "lease" => members with { Lease = json.ReadText(ValueText.ParseLease) },
         "flags" or "wideFlags" when members.Flags is not null => throw json.Error("The flags are given twice. Give either 'flags' or 'wideFlags'."),
         "flags" or "wideFlags" => members with { Flags = json.ReadNumber(max: name == "flags" ? uint.MaxValue : ulong.MaxValue) },

@@ -25,7 +25,7 @@ public sealed class ContractTests
     [InlineData("""{"Ttl":"1s"}""", "", "'Ttl' is unknown")]
     [InlineData("""{"ttl":"1s","ttl":"1s"}""", "/ttl", "given twice")]
     [InlineData("""{"ttl":30}""", "/ttl", "must be a string")]
-    [InlineData("""{"ttl":null}""", "/ttl", "must be a string")]
+    [InlineData("""{"ttl":null,"ttl":"1s"}""", "/ttl", "given twice")]
     [InlineData("""{"wait":"soon"}""", "/wait", "must be a duration")]
     [InlineData("""{"queue":"true"}""", "/queue", "true or false")]
     [InlineData("""{"permits":1.5}""", "/permits", "whole number")]
@@ -44,7 +44,7 @@ public sealed class ContractTests
     public void KeepAlives_AreRefused_WithPlaceAndReason(string body, string place, string reason) => AssertRefused<KeepAlivesBody>(body, place, reason);
 
     [Theory]
-    [InlineData("""{"primary":null}""", "/primary", "must be a string")]
+    [InlineData("""{"primary":1}""", "/primary", "must be a string")]
     [InlineData("""{"buckets":1,"quotaBytes":0,"witness":"a"}""", "/quotaBytes", "above zero")]
     [InlineData("""{"splitBytes":0}""", "/splitBytes", "turn automatic splitting off")]
     [InlineData("""{"splitBytes":"much"}""", "/splitBytes", "such as 500MB")]
@@ -64,7 +64,7 @@ public sealed class ContractTests
     [InlineData("""{"rules":[{"prefix":"a","rights":["read"]},{"rights":["read"]}]}""", "/rules/1", "either 'prefix' or 'prefixBase64'")]
     [InlineData("""{"rules":[{"prefix":"a","prefixBase64":"YQ==","rights":["read"]}]}""", "/rules/0", "either 'prefix' or 'prefixBase64'")]
     [InlineData("""{"rules":[{"prefixBase64":"a/","rights":["read"]}]}""", "/rules/0/prefixBase64", "not base64")]
-    [InlineData("""{"rules":[{"prefix":null,"rights":["read"]}]}""", "/rules/0/prefix", "must be a string")]
+    [InlineData("""{"rules":[{"prefix":null,"rights":["read"]}]}""", "/rules/0", "either 'prefix' or 'prefixBase64'")]
     [InlineData("""{"rules":[{"prefix":"a","rights":["read"],"deny":true}]}""", "/rules/0", "'deny' is unknown")]
     [InlineData("""{"rules":[null]}""", "/rules/0", "must be an object")]
     public void Role_IsRefused_WithPlaceAndReason(string body, string place, string reason)

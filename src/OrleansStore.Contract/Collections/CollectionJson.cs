@@ -36,7 +36,7 @@ internal static class CollectionJson
     /// <summary>Reads a <see cref="CollectionBody"/>. An empty body counts as an empty object.</summary>
     public static CollectionChange ReadChange(ReadOnlySpan<byte> body)
     {
-        var json = ParseRequest(body.IsEmpty ? "{}"u8 : body);
+        var json = ParseRequest<CollectionBody>(body.IsEmpty ? "{}"u8 : body);
         IndexJson.RequireOnly(json, "A change of a collection", ChangeNames);
         return new CollectionChange
         {
@@ -49,7 +49,7 @@ internal static class CollectionJson
     }
 
     /// <summary>Reads an <see cref="IndexBody"/> for the index that a path names.</summary>
-    public static IndexDefinition ReadIndex(ReadOnlySpan<byte> body, string name) => ReadIndex(ParseRequest(body), name);
+    public static IndexDefinition ReadIndex(ReadOnlySpan<byte> body, string name) => ReadIndex(ParseRequest<IndexBody>(body), name);
 
     public static CollectionStatus ReadStatus(ReadOnlySpan<byte> body) => ToStatus(ContractJson.Read<CollectionAnswer>(body));
 
@@ -89,8 +89,8 @@ internal static class CollectionJson
 
     public static string NameOf(IndexPhase phase) => JsonNamingPolicy.CamelCase.ConvertName(phase.ToString());
 
-    /// <summary>Parses the body of a request. The result does not refer to it.</summary>
-    public static JsonElement ParseRequest(ReadOnlySpan<byte> body)
+    /// <summary>Parses the body of a request, without its members that are null. The result does not refer to it.</summary>
+    public static JsonElement ParseRequest<TBody>(ReadOnlySpan<byte> body)
     {
         if (body.Length > CollectionPaths.MaxBodyBytes)
         {
@@ -100,7 +100,7 @@ internal static class CollectionJson
         var json = new StrictJson(body);
         var value = json.ReadValue();
         json.End();
-        return value;
+        return NullMembers.Remove(value, ContractJson.TypeOf<TBody>());
     }
 
     /// <summary>Returns null if the member is omitted or null.</summary>

@@ -37,7 +37,7 @@ internal static class QueryJson
     /// <exception cref="StoreException">It is not a query.</exception>
     public static IndexQuery Read(ReadOnlySpan<byte> body)
     {
-        var json = CollectionJson.ParseRequest(body);
+        var json = CollectionJson.ParseRequest<QueryBody>(body);
         IndexJson.RequireOnly(json, "A query", QueryNames);
         var query = new IndexQuery(CollectionJson.ReadOptionalText(json, "index") ?? throw IndexJson.Invalid("A query must name its 'index'."));
         return query with
@@ -181,6 +181,12 @@ internal static class QueryJson
 
     private static void WriteBound(Utf8JsonWriter writer, ReadOnlySpan<byte> name, JsonElement? bound)
     {
+        // The server would take null for no bound.
+        if (bound is { ValueKind: JsonValueKind.Null or JsonValueKind.Undefined })
+        {
+            throw IndexJson.Invalid("A bound cannot be null.");
+        }
+
         if (bound is { } value)
         {
             writer.WritePropertyName(name);

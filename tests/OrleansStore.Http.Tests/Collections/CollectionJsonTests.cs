@@ -114,7 +114,7 @@ public sealed class CollectionJsonTests
         var prefix = bounds >= 16 ? Pick(random, Texts) : null;
         return new() { GreaterThan = Bound(1), AtLeast = Bound(2), LessThan = Bound(4), AtMost = Bound(8), StartsWith = prefix };
 
-        JsonElement? Bound(int bit) => (bounds & bit) == 0 ? null : ValueOf(random);
+        JsonElement? Bound(int bit) => (bounds & bit) == 0 ? null : JsonElement.Parse(Pick(random, Values[1..]));
     }
 
     private static CollectionChange ChangeOf(Random random) => new()
