@@ -39,15 +39,36 @@ public sealed class DocumentCollection<T>
     public DocumentQuery<T> By(string index) => new(this, TermsOf(index));
 
     /// <summary>Reads a document; null if there is none.</summary>
-    public async ValueTask<StoreItem<T>?> GetAsync(string id, CancellationToken cancellationToken = default) =>
-        await Stored.Store.GetAsync(Stored.Keys.Document(id), cancellationToken).ConfigureAwait(false) is { } item ? Codec.Read(item) : null;
+    /// <exception cref="NotSupportedException">It has a newer version that is not compatible with this program.</exception>
+    public async ValueTask<StoreItem<T>?> GetAsync(string id, CancellationToken cancellationToken = default)
+    {
+        var key = Stored.Keys.Document(id);
+        var item = await Stored.Store.GetAsync(key, cancellationToken).ConfigureAwait(false);
+        if (item is null && DocumentIds.TwinOf(key) is { } literal)
+        {
+            item = await Stored.Store.GetAsync(literal, cancellationToken).ConfigureAwait(false);
+        }
+
+        return item is null ? null : Codec.Read(item);
+    }
 
     /// <summary>Reads up to 10,000 documents, which need not be from one instant.</summary>
     /// <returns>One element for each id, in their order; null if there is no such document.</returns>
     public async ValueTask<ImmutableArray<StoreItem<T>?>> GetManyAsync(IEnumerable<string> ids, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(ids);
-        var items = await Stored.Store.GetManyAsync(ids.Select(Stored.Keys.Document), cancellationToken).ConfigureAwait(false);
+        var keys = ids.Take(PutManyExtensions.MaxPuts + 1).Select(Stored.Keys.Document).ToList();
+        var items = (await Stored.Store.GetManyAsync(keys, cancellationToken).ConfigureAwait(false)).ToArray();
+        var literals = keys.Index().Where(each => items[each.Index] is null).Select(static each => (each.Index, Key: DocumentIds.TwinOf(each.Item)))
+            .Where(static each => each.Key is not null).ToList();
+        var others = literals.Count == 0
+            ? []
+            : await Stored.Store.GetManyAsync(literals.Select(static each => each.Key!.Value), cancellationToken).ConfigureAwait(false);
+        foreach (var ((index, _), item) in literals.Zip(others))
+        {
+            items[index] = item;
+        }
+
         return [.. items.Select(item => item is null ? null : Codec.Read(item))];
     }
 
@@ -112,7 +133,7 @@ public sealed class DocumentCollection<T>
 
     /// <summary>Lists the stored indexes, including those that other programs have declared.</summary>
     public async ValueTask<ImmutableArray<IndexStatus>> GetIndexesAsync(CancellationToken cancellationToken = default) =>
-        [.. (await Stored.LoadAsync(cancellationToken).ConfigureAwait(false)).Status.Indexes.Select(IndexStatus.Of)];
+        [.. (await Stored.LoadAsync(cancellationToken).ConfigureAwait(false)).Indexes.Select(IndexStatus.Of)];
 
     /// <summary>Waits until no index is being built. It outlasts outages of the store.</summary>
     /// <exception cref="IndexNotReadyException">An index that this program declares has failed.</exception>
@@ -144,13 +165,14 @@ public sealed class DocumentCollection<T>
     public async Task DropIndexAsync(string index, CancellationToken cancellationToken = default)
     {
         await RequireAsync(index, cancellationToken).ConfigureAwait(false);
+        Stored.Withdraw(index);
         var schema = await Stored.ChangeAsync(new() { Drop = index }, prefersNearby: false, cancellationToken).ConfigureAwait(false);
         await Stored.WaitAsync(schema, static status => status.IsPreparing || !(status.IsSettled || StoredCollection.IsBuilding(status)), cancellationToken)
             .ConfigureAwait(false);
     }
 
     /// <summary>
-    /// Makes the store refuse writes of older versions, and rewrites the documents that have one or that lack a required member. It then builds the failed
+    /// Makes the store refuse writes of older versions, and rewrites the documents that have one or that lack a member of the type. It then builds the failed
     /// indexes of this program again, and waits for them. Call it when no older program is running. Repeat the call if it fails.
     /// </summary>
     /// <returns>The number of documents that were rewritten.</returns>
@@ -197,7 +219,7 @@ public sealed class DocumentCollection<T>
 
     private static RecordChange WithId(RecordChange change)
     {
-        var id = StoreKey.FromText(CollectionKeys.IdOf(change.Key));
+        var id = StoreKey.FromText(DocumentIds.Of(change.Key));
         return change with { Key = id, Record = change.Record is { } record ? record with { Key = id } : null };
     }
 
@@ -205,7 +227,7 @@ public sealed class DocumentCollection<T>
     {
         var schema = await Stored.LoadAsync(cancellationToken).ConfigureAwait(false);
         return schema.Find(index) ?? throw new ArgumentException(
-            $"The collection '{Name}' has no index '{index}'. Its indexes are: {NamesOf(schema.Status.Indexes.Select(static each => each.Definition))}.",
+            $"The collection '{Name}' has no index '{index}'. Its indexes are: {NamesOf(schema.Indexes.Select(static each => each.Definition))}.",
             nameof(index));
     }
 }

@@ -24,7 +24,7 @@ public static class DocumentExtensions
     /// <param name="options">The options; null for the defaults.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ArgumentException">The name or a declaration is invalid.</exception>
-    /// <exception cref="InvalidOperationException">An index of the same name has another definition, or there would be more than 16 indexes.</exception>
+    /// <exception cref="InvalidOperationException">An index has another stored definition, a unique one was dropped, or there are more than 16.</exception>
     /// <exception cref="NotSupportedException">The store is the application's own implementation of <see cref="IStore"/>.</exception>
     /// <exception cref="StoreException">The store did not answer in time, or refused the call.</exception>
     public static async Task<DocumentCollection<T>> OpenCollectionAsync<T>(
@@ -36,9 +36,10 @@ public static class DocumentExtensions
         ArgumentNullException.ThrowIfNull(typeInfo);
         var (keys, builder) = (new CollectionKeys(name), new IndexBuilder<T>(typeInfo));
         indexes?.Invoke(builder);
-        var stored = new StoredCollection(store, keys, builder.Declared, hasUpgrades: builder.Upgrades.Count > 0, (options ??= new()).Clock);
+        var shape = new DocumentShape([.. builder.Upgrades], typeInfo.Options);
+        var stored = new StoredCollection(store, keys, builder.Declared, shape.Version, (options ??= new()).Clock);
         await stored.DeclareAsync(prefersNearby: true, cancellationToken).ConfigureAwait(false);
-        return new DocumentCollection<T>(stored, new(stored, typeInfo, new([.. builder.Upgrades], typeInfo.Options)), options);
+        return new DocumentCollection<T>(stored, new(stored, typeInfo, shape), options);
     }
 
     /// <summary>Opens a collection whose documents are written by reflection, with the JSON options of the client.</summary>

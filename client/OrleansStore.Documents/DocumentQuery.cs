@@ -11,6 +11,7 @@ namespace OrleansStore.Documents;
 /// <remarks>
 /// A result is no snapshot. Each document matches when it is read, and one that stays unchanged appears exactly once. A value of the wrong kind
 /// throws an <see cref="ArgumentException"/>, and running a query of an index that is not ready throws an <see cref="IndexNotReadyException"/>.
+/// A query throws an <see cref="InvalidOperationException"/> if its result could be wrong until <see cref="DocumentCollection{T}.MigrateAsync"/> has run.
 /// </remarks>
 /// <typeparam name="T">The type of the documents.</typeparam>
 public sealed class DocumentQuery<T>
@@ -30,6 +31,13 @@ public sealed class DocumentQuery<T>
     /// <summary>Requires the next member to have one of up to 32 values. The results are sorted by the following members.</summary>
     /// <param name="values">The values, or one list of them. If there are none, no document matches.</param>
     public DocumentQuery<T> AnyOf(params object?[]? values) => new(_collection, _terms.AnyOf(values ?? [null]));
+
+    /// <summary>Requires the next member to differ from a value. A null member differs from every other value, and in an array all elements must.</summary>
+    public DocumentQuery<T> NotEqual(object? value) => new(_collection, _terms.NoneOf([value]));
+
+    /// <summary>Requires the next member to have none of up to 32 values. The store tests each document that the index finds.</summary>
+    /// <param name="values">The values, or one list of them.</param>
+    public DocumentQuery<T> NoneOf(params object?[]? values) => new(_collection, _terms.NoneOf(values ?? [null]));
 
     /// <summary>Requires the next member to be above a value.</summary>
     public DocumentQuery<T> GreaterThan(object value) => new(_collection, _terms.Above(value, isInclusive: false));
@@ -80,10 +88,30 @@ public sealed class DocumentQuery<T>
             AtMost = Bound(atMost),
             StartsWith = QueryTerms.PrefixOf(declared, startsWith),
         };
-        var path = _collection.Codec.Shape.WithDefaultOfUpgrades(declared.Member);
-        return new(_collection, _terms.Where(new(path with { IsRequired = false, IgnoresCase = path.IgnoresCase || ignoreCase }, condition)));
+        return new(_collection, _terms.Where(new(declared.Member with { IgnoresCase = declared.Member.IgnoresCase || ignoreCase }, condition)));
 
         JsonElement? Bound(object? value) => value is null ? null : declared.Encode(value);
+    }
+
+    /// <summary>Requires any member to have none of up to 32 values. In an array, no element may have one.</summary>
+    /// <param name="member">The path of the member, as in <see cref="IndexBuilder{T}.Index"/>.</param>
+    /// <param name="values">The values, or one list of them.</param>
+    public DocumentQuery<T> WhereNot(Expression<Func<T, object?>> member, params object?[]? values)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        var declared = DeclaredMember.Of(member, _collection.Codec.TypeInfo);
+        var excluded = QueryTerms.Alternatives(declared, QueryTerms.Flatten(declared, values ?? [null]));
+        return new(_collection, _terms.Where(new(declared.Member, new() { NoneOf = excluded })));
+    }
+
+    /// <summary>Reads with the consistency, position and timeout of a read of records. <see cref="ReadOptions.Eventual"/> needs no majority.</summary>
+    /// <exception cref="ArgumentException">The options name a revision.</exception>
+    public DocumentQuery<T> With(ReadOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return options.Revision is null
+            ? new(_collection, _terms with { Options = options })
+            : throw new ArgumentException("An index has no history, so a query cannot read at a revision.", nameof(options));
     }
 
     /// <summary>Returns the highest values first.</summary>
@@ -124,11 +152,11 @@ public sealed class DocumentQuery<T>
     /// <summary>Counts the matches. With a filter or an array, the store reads the documents, which must end within the client's timeout.</summary>
     public async ValueTask<long> CountAsync(CancellationToken cancellationToken = default) => _terms.IsEmpty
         ? 0
-        : (await _collection.Stored.QueryAsync(_terms.Query with { Counts = true }, cancellationToken).ConfigureAwait(false)).Count!.Value;
+        : (await _collection.Stored.QueryAsync(_terms.Query with { Counts = true }, _terms.Options, cancellationToken).ConfigureAwait(false)).Count!.Value;
 
     private ValueTask<IndexPage> RunAsync(int limit, string? cursor, CancellationToken cancellationToken) => _terms.IsEmpty
         ? new(new IndexPage([], Cursor: null))
-        : _collection.Stored.QueryAsync(_terms.Query with { Limit = limit, Cursor = cursor }, cancellationToken);
+        : _collection.Stored.QueryAsync(_terms.Query with { Limit = limit, Cursor = cursor }, _terms.Options, cancellationToken);
 
     private async IAsyncEnumerable<StoreItem<T>> ReadAsync(int batchSize, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -23,7 +23,8 @@ public sealed class DocumentTransaction<T>
 
     /// <summary>Reads a document; null if there is none. The round is repeated if another caller changes it.</summary>
     public async ValueTask<StoreItem<T>?> GetAsync(string id, CancellationToken cancellationToken = default) =>
-        await _round.Transaction.GetAsync(_collection.Stored.Keys.Document(id), cancellationToken).ConfigureAwait(false) is { } item
+        await _round.Transaction.GetAsync(await _round.LocateAsync(id, cancellationToken).ConfigureAwait(true), cancellationToken)
+            .ConfigureAwait(false) is { } item
             ? _collection.Codec.Read(item)
             : null;
 
@@ -75,26 +76,36 @@ public sealed class DocumentTransaction<T>
     /// <summary>Deletes a document, and returns whether it existed.</summary>
     /// <exception cref="StoreException">With <see cref="ErrorCode.PreconditionFailed"/>, the condition failed.</exception>
     public ValueTask<bool> DeleteAsync(string id, WriteCondition condition = default, CancellationToken cancellationToken = default) =>
-        _round.Transaction.Track(_round.DeleteAsync(_collection.Stored.Keys.Document(id), condition, cancellationToken));
+        _round.Transaction.Track(RemoveAsync(id, condition, cancellationToken));
 
     /// <summary>Deletes a document without a condition, and returns whether it existed.</summary>
     public ValueTask<bool> DeleteAsync(string id, CancellationToken cancellationToken) => DeleteAsync(id, default, cancellationToken);
 
-    private async ValueTask ReplaceAsync(string id, T document, WriteCondition condition, TimeSpan? timeToLive, CancellationToken cancellationToken) =>
-        await _round.PutAsync(_collection.Writer.PutOf(id, document, timeToLive, _round.Schema), isUpdate: false, condition, cancellationToken)
-            .ConfigureAwait(false);
+    private async ValueTask ReplaceAsync(string id, T document, WriteCondition condition, TimeSpan? timeToLive, CancellationToken cancellationToken)
+    {
+        var put = _collection.Writer.PutOf(id, document, timeToLive, _round.Schema);
+        await _collection.Writer.CheckGainsAsync(put, held: [], _round.Schema, cancellationToken).ConfigureAwait(true);
+        var key = await _round.LocateAsync(id, cancellationToken).ConfigureAwait(true);
+        await _round.PutAsync(key == put.Key ? put : put.WithKey(key), isUpdate: false, condition, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<bool> RemoveAsync(string id, WriteCondition condition, CancellationToken cancellationToken) =>
+        await _round.DeleteAsync(await _round.LocateAsync(id, cancellationToken).ConfigureAwait(true), condition, cancellationToken).ConfigureAwait(false);
 
     private async ValueTask<T?> ChangeAsync(string id, Func<T, T> change, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(change);
-        var key = _collection.Stored.Keys.Document(id);
+        var key = await _round.LocateAsync(id, cancellationToken).ConfigureAwait(true);
         if (await _round.Transaction.GetAsync(key, cancellationToken).ConfigureAwait(true) is not { } item)
         {
             return null;
         }
 
-        var document = change(_collection.Codec.Read(item).Value);
+        var document = _collection.Codec.Read(item).Value;
+        var held = _round.Schema.HasUniqueVersions ? UniqueValue.Of(_collection.Codec.Write(document, _round.Schema), _round.Schema.Unique) : [];
+        document = change(document);
         var put = Operation.Put(key, _collection.Codec.WriteUpdate(document, item, _round.Schema), _collection.Codec.ContentType);
+        await _collection.Writer.CheckGainsAsync(put, held, _round.Schema, cancellationToken).ConfigureAwait(true);
 
         // The condition fails only if another update of the same round overlaps with this one.
         await _round.PutAsync(put, isUpdate: true, WriteCondition.ValueIs(item.Value), cancellationToken).ConfigureAwait(false);

@@ -17,7 +17,7 @@ public sealed class IndexBuilder<T>
 
     internal List<DeclaredIndex> Declared { get; } = [];
 
-    internal List<(int Version, Action<JsonObject> Upgrade)> Upgrades { get; } = [];
+    internal List<(DocumentVersion Version, Action<JsonObject> Upgrade)> Upgrades { get; } = [];
 
     /// <summary>Declares an index that sorts by one to four members, and then by id.</summary>
     /// <param name="name">1 to 64 letters, digits, <c>-</c>, <c>.</c> and <c>_</c>.</param>
@@ -40,15 +40,29 @@ public sealed class IndexBuilder<T>
         Expression<Func<T, object?>>? fourth = null, bool ignoreCase = false) => Add(name, [first, second, third, fourth], isUnique: true, ignoreCase);
 
     /// <summary>Declares a new shape of the documents. The program writes the highest version, and upgrades older documents when it reads them.</summary>
+    /// <remarks>Older programs cannot read such a document, and queries throw while the collection has both versions.</remarks>
     /// <param name="version">Higher than the versions that were declared before. Documents start with version 1.</param>
     /// <param name="upgrade">Changes the JSON of an earlier version into this one. It runs at each read, on any thread.</param>
     /// <exception cref="ArgumentOutOfRangeException">The version is too low.</exception>
-    public IndexBuilder<T> Version(int version, Action<JsonObject> upgrade)
+    public IndexBuilder<T> Version(int version, Action<JsonObject> upgrade) => Version(version, compatibleWith: version, upgrade);
+
+    /// <summary>Declares a new shape that older programs may read, so that both can query and write the collection during a deployment.</summary>
+    /// <param name="version">Higher than the versions that were declared before. Documents start with version 1.</param>
+    /// <param name="compatibleWith">
+    /// The oldest version whose programs need only members that this one still writes with the same meaning, and that no upgrade since then changes. It is not
+    /// below that of the previous version.
+    /// </param>
+    /// <param name="upgrade">Changes the JSON of an earlier version into this one. It runs at each read, on any thread.</param>
+    /// <exception cref="ArgumentOutOfRangeException">One of the versions is out of its range.</exception>
+    public IndexBuilder<T> Version(int version, int compatibleWith, Action<JsonObject> upgrade)
     {
         ArgumentNullException.ThrowIfNull(upgrade);
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(version, Upgrades is [.., var last] ? last.Version : 1);
+        var previous = Upgrades is [.., var last] ? last.Version : new DocumentVersion(1, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(version, previous.Number);
         ArgumentOutOfRangeException.ThrowIfEqual(version, int.MaxValue);
-        Upgrades.Add((version, upgrade));
+        ArgumentOutOfRangeException.ThrowIfLessThan(compatibleWith, previous.CompatibleWith);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(compatibleWith, version);
+        Upgrades.Add((new(version, compatibleWith), upgrade));
         return this;
     }
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using OrleansStore.Names;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents;
@@ -13,5 +12,5 @@ public sealed record IndexStatus(string Name, IndexState State, ImmutableArray<I
     internal static IndexStatus Of(IndexInfo index) => new(
         index.Definition.Name,
         (IndexState)index.Phase,
-        [.. index.Problems.Select(problem => new IndexProblem(index.Definition.Name, KeyText.Decode(problem.Id), problem.Message))]);
+        [.. index.Problems.Select(problem => new IndexProblem(index.Definition.Name, problem.Id, problem.Message))]);
 }

@@ -25,7 +25,6 @@ internal static class FileRoutes
     private static readonly ApiParameter Checksum = new("crc32c", "The CRC-32C that the bytes must have.", Schema: ChecksumSchema);
     private static readonly ApiParameter Metadata = new(FileQuery.MetadataParameters, "Stores the value as metadata under `NAME`. Use one for each name.");
     private static readonly ApiParameter PathPrefix = Prefix with { Description = "Only paths that start with this text." };
-    private static readonly ApiParameter[] ReadLevels = [.. ReadOptions.Where(static option => option.In == ApiLocation.Query && option.Name != "revision")];
     private static readonly ApiParameter[] DeleteOptions = [HeldLocks, .. Preconditions, Idempotency[0], BucketHeader, PositionHeader];
 
     private static readonly ApiParameter[] WriteOptions =

@@ -1,8 +1,10 @@
 using OrleansStore.Client.Deletions;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
+using OrleansStore.Contract.Collections;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
@@ -37,7 +39,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
         Request.GetOutcome get => get.Return<T>(GetOutcomeAsync(get, cancellationToken)),
         Request.DeletePrefix delete => delete.Return<T>(DeletePrefixAsync(delete, cancellationToken)),
         Request.Count count => count.Return<T>(CountAsync(count.Options, cancellationToken)),
-        Request.QueryIndex query => query.Return<T>(RunAsync(QueryIndex.Of(query.Name, query.Query), static page => page.ToPage(), cancellationToken)),
+        Request.QueryIndex query => query.Return<T>(QueryAsync(query, query.Options ?? ReadOptions.Default, cancellationToken)),
         Request.Collection change => change.Return<T>(
             RunAsync(ChangeCollection.Of(change.Name, change.Change, change.PrefersNearby), static status => status.ToStatus(), cancellationToken)),
         Request.ListCollections list =>
@@ -71,6 +73,14 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
         static (router, call, time) => router.ExecuteAsync(call.request, time),
         static (call, answer) => Attempt<TResult>.Answered(call.read(answer)),
         timeout: null, cancellationToken: cancellationToken);
+
+    private ValueTask<IndexPage> QueryAsync(Request.QueryIndex request, ReadOptions options, CancellationToken cancellationToken) => client.RunAsync(
+        new QueryDocuments(
+            request.Name, QueryJson.Write(request.Query),
+            RouterClient.TermsOf(options.Consistency, options.MaxStaleness, options.Seen) ?? new ReadTerms { Consistency = options.Consistency }),
+        static (router, query, time) => router.ExecuteAsync(query, time),
+        static (_, page) => Attempt<IndexPage>.Answered(page.ToPage()),
+        options.Timeout, options.Seen, cancellationToken: cancellationToken);
 
     private ValueTask<RecordCount> CountAsync(ScanOptions options, CancellationToken cancellationToken) => client.RunAsync(
         new CountRecords(

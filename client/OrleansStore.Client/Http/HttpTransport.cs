@@ -40,7 +40,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
             environment.RunAsync(RecordCalls.GetOutcome(HttpLimits.Check(get.Key), get.Id, get.Options?.FirstSentTime), get.Options, cancellationToken)),
         Request.DeletePrefix delete => delete.Return<T>(DeletePrefixAsync(delete, cancellationToken)),
         Request.Count count => count.Return<T>(environment.RunAsync(ScanCall.Count(count.Options), count.Options, cancellationToken)),
-        Request.QueryIndex query => query.Return<T>(environment.RunAsync(CollectionCalls.Query(query), timeout: null, cancellationToken)),
+        Request.QueryIndex query => query.Return<T>(environment.RunAsync(CollectionCalls.Query(query), query.Options, cancellationToken)),
         Request.Collection change => change.Return<T>(environment.RunAsync(CollectionCalls.Change(change), timeout: null, cancellationToken)),
         Request.ListCollections list => list.Return<T>(environment.RunAsync(CollectionCalls.List(list), timeout: null, cancellationToken)),
         Request.VerifyIndex verify => verify.Return<T>(environment.RunAsync(CollectionCalls.Verify(verify), timeout: null, cancellationToken)),

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using OrleansStore.Client.Pipeline;
-using OrleansStore.Indexes;
 
 namespace OrleansStore.Client.Interceptors;
 
@@ -29,7 +28,8 @@ internal sealed class SessionInterceptor(IStore store, StorePosition position) :
         Request.DeletePrefix delete =>
             delete.Return<T>(Next.ExecuteAsync(delete with { Options = delete.Options with { Seen = position } }, cancellationToken)),
         Request.Count count => count.Return<T>(Next.ExecuteAsync(new Request.Count(Track(count.Options)), cancellationToken)),
-        Request.QueryIndex query => query.Return<T>(QueryAsync(query, cancellationToken)),
+        Request.QueryIndex query =>
+            query.Return<T>(Next.ExecuteAsync(query with { Options = Track(query.Options ?? ReadOptions.Default) }, cancellationToken)),
         Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
         Request.KeepLock keep => keep.Return<T>(KeepLockAsync(keep, cancellationToken)),
         Request.ReleaseLock release => release.Return<T>(ReleaseLockAsync(release, cancellationToken)),
@@ -72,15 +72,6 @@ internal sealed class SessionInterceptor(IStore store, StorePosition position) :
 
             yield return received;
         }
-    }
-
-    private async ValueTask<IndexPage> QueryAsync(Request.QueryIndex query, CancellationToken cancellationToken)
-    {
-        var page = await Next.ExecuteAsync(query, cancellationToken).ConfigureAwait(false);
-
-        // A query reads from the leaders of any buckets, and later reads must not return an older state.
-        position.Forget();
-        return page;
     }
 
     private async ValueTask<LockPlace?> TakeLockAsync(Request.TakeLock take, CancellationToken cancellationToken)

@@ -59,7 +59,7 @@ internal static class Request
 
     public sealed record ListCollections(string Prefix, string? Start, int Limit) : UnaryRequest<CollectionPage>;
 
-    public sealed record QueryIndex(string Name, IndexQuery Query) : UnaryRequest<IndexPage>;
+    public sealed record QueryIndex(string Name, IndexQuery Query, ReadOptions? Options = null) : UnaryRequest<IndexPage>;
 
     public sealed record VerifyIndex(string Name, string Index, string? Cursor) : UnaryRequest<IndexDifferences>;
 

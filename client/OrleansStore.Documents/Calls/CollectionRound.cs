@@ -36,9 +36,24 @@ internal sealed class CollectionRound(StoredCollection collection, StoreTransact
             return (own, null);
         }
 
-        var page = await _lookups.GetOrAdd(value, _ => collection.QueryAsync(value.Lookup, cancellationToken).AsTask()).ConfigureAwait(false);
+        var page = await _lookups.GetOrAdd(value, _ => collection.QueryAsync(value.Lookup, StoredCollection.Latest, cancellationToken).AsTask())
+            .ConfigureAwait(false);
         DependOn(value, page);
         return HolderIn(page) is { } holder ? (holder.Key, holder) : null;
+    }
+
+    /// <summary>Returns the key that a document has, or would get. Only an id with a literal key needs a read.</summary>
+    public async ValueTask<StoreKey> LocateAsync(string id, CancellationToken cancellationToken)
+    {
+        var key = collection.Keys.Document(id);
+
+        // The round depends on both keys only if the literal one is in use, so that usual ids do not count against its limit of reads.
+        return DocumentIds.TwinOf(key) is { } literal
+            && await collection.Store.GetAsync(literal, StoredCollection.Latest, cancellationToken).ConfigureAwait(true) is not null
+            && await transaction.GetAsync(key, cancellationToken).ConfigureAwait(true) is null
+            && await transaction.GetAsync(literal, cancellationToken).ConfigureAwait(true) is not null
+                ? literal
+                : key;
     }
 
     /// <summary>Buffers a put, unless its condition fails or another document has one of its unique values.</summary>
@@ -107,7 +122,7 @@ internal sealed class CollectionRound(StoredCollection collection, StoreTransact
         _hasGuard && failed is null or { Field: CompareField.Schema } ? collection.RefreshAsync(Schema, cancellationToken) : default;
 
     public bool IsConflict(StoreException error) => error is { Code: ErrorCode.DuplicateValue, Refusal: { Holder: not null } refusal } && IsOwn(refusal)
-        && _foundFree.ContainsKey((CollectionKeys.IdOf(refusal.Document), refusal.Index));
+        && _foundFree.ContainsKey((DocumentIds.Of(refusal.Document), refusal.Index));
 
     public Exception? Explain(StoreException error) => error.Refusal is { } refusal && !IsOwn(refusal) ? null : collection.Explain(error);
 
@@ -119,7 +134,7 @@ internal sealed class CollectionRound(StoredCollection collection, StoreTransact
     {
         if (condition.IsGiven && !condition.IsMetBy(await transaction.GetAsync(key, cancellationToken).ConfigureAwait(false)))
         {
-            throw collection.ConditionFailed(CollectionKeys.IdOf(key));
+            throw collection.ConditionFailed(DocumentIds.Of(key));
         }
     }
 
@@ -130,7 +145,8 @@ internal sealed class CollectionRound(StoredCollection collection, StoreTransact
         {
             return Schema.Find(value.Index)?.Phase != IndexPhase.Ready
                 ? null
-                : await _lookups.GetOrAdd(value, _ => collection.QueryOnceAsync(value.Lookup, cancellationToken).AsTask()).ConfigureAwait(false);
+                : await _lookups.GetOrAdd(value, _ => collection.QueryOnceAsync(value.Lookup, StoredCollection.Latest, cancellationToken).AsTask())
+                    .ConfigureAwait(false);
         }
         catch (StoreException refusal) when (refusal is IndexNotReadyException or { Code: ErrorCode.IndexNotReady or ErrorCode.NotFound })
         {
@@ -151,12 +167,12 @@ internal sealed class CollectionRound(StoredCollection collection, StoreTransact
 
         if (owner is { } other)
         {
-            throw new UniqueIndexException(collection.Keys.Name, value.Index, CollectionKeys.IdOf(key), CollectionKeys.IdOf(other));
+            throw new UniqueIndexException(collection.Keys.Name, value.Index, DocumentIds.Of(key), DocumentIds.Of(other));
         }
 
         if (page is not null)
         {
-            _foundFree[(CollectionKeys.IdOf(key), value.Index)] = true;
+            _foundFree[(DocumentIds.Of(key), value.Index)] = true;
         }
     }
 

@@ -1,6 +1,6 @@
 using System.Runtime.ExceptionServices;
+using System.Text.Json;
 using OrleansStore.Client;
-using OrleansStore.Names;
 using OrleansStore.Documents.Records;
 using OrleansStore.Indexes;
 
@@ -41,7 +41,7 @@ internal sealed class CollectionSweeps<T>(DocumentCollection<T> documents)
             {
                 (var absent, var surplus, cursor) = await Stored.VerifyAsync(index, cursor, cancellationToken).ConfigureAwait(false);
                 (missing, stale) = (missing + absent.Length, stale + surplus.Length);
-                Note(index, absent.Concat(surplus).Select(static problem => problem with { Id = KeyText.Decode(problem.Id) }));
+                Note(index, absent.Concat(surplus));
             }
             while (cursor is not null);
 
@@ -61,12 +61,10 @@ internal sealed class CollectionSweeps<T>(DocumentCollection<T> documents)
     public async Task<long> MigrateAsync(CancellationToken cancellationToken)
     {
         // Once all buckets refuse older versions, the scan sees every document that has one.
-        await Stored.ChangeAsync(new() { MinVersion = documents.Codec.Shape.Version }, prefersNearby: false, cancellationToken).ConfigureAwait(false);
+        await Stored.ChangeAsync(new() { MinVersion = documents.Codec.Shape.Version.Number }, prefersNearby: false, cancellationToken).ConfigureAwait(false);
         var schema = await Stored.DeclareAsync(prefersNearby: false, cancellationToken).ConfigureAwait(false);
-        var required = Stored.Declared.Select(index => schema.Find(index.Definition.Name)).Where(static index => index is { Phase: not IndexPhase.Dropped })
-            .SelectMany(static index => index!.Definition.Members).Where(static member => member.IsRequired).ToList();
         var (rewritten, failure) = (0L, (Exception?)null);
-        var outdated = ScanAsync(cancellationToken).Where(item => IsOutdated(item, required)).Select(static item => CollectionKeys.IdOf(item.Key));
+        var outdated = ScanAsync(cancellationToken).Where(item => IsOutdated(item, schema)).Select(static item => DocumentIds.Of(item.Key));
         await foreach (var batch in outdated.Chunk(BatchSize).ConfigureAwait(false))
         {
             await DocumentWriter<T>.ForEachAsync(batch, RewriteAsync, cancellationToken).ConfigureAwait(false);
@@ -100,11 +98,34 @@ internal sealed class CollectionSweeps<T>(DocumentCollection<T> documents)
         }
     }
 
-    private bool IsOutdated(StoreItem item, List<IndexMember> required)
+    /// <summary>Whether a stored value lacks a member of the value that the program would write in its place.</summary>
+    private static bool Lacks(JsonElement stored, JsonElement written) => (stored.ValueKind, written.ValueKind) switch
     {
-        using var json = DocumentJson.TryParse(item.Value);
-        return json is null || DocumentJson.VersionOf(json.RootElement) < documents.Codec.Shape.Version
-            || required.Exists(member => KnownSchema.Lacks(item.Value, member));
+        (JsonValueKind.Undefined, _) => true,
+        (JsonValueKind.Object, JsonValueKind.Object) => written.EnumerateObject().Any(member => Lacks(DocumentJson.Find(stored, member.Name), member.Value)),
+        (JsonValueKind.Array, JsonValueKind.Array) => stored.EnumerateArray().Zip(written.EnumerateArray(), Lacks).Contains(true),
+        _ => false,
+    };
+
+    private bool IsOutdated(StoreItem item, KnownSchema schema)
+    {
+        using var stored = DocumentJson.TryParse(item.Value);
+        var (version, own) = (stored is null ? 0 : DocumentJson.VersionOf(stored.RootElement), documents.Codec.Shape.Version.Number);
+        if (version != own)
+        {
+            return version < own;
+        }
+
+        try
+        {
+            using var written = DocumentJson.TryParse(documents.Codec.Write(documents.Codec.Read(item).Value, schema));
+            return written is not null && Lacks(stored!.RootElement, written.RootElement);
+        }
+        catch (UnreadableDocumentException)
+        {
+            // Its rewrite reports it, after the other documents have been migrated.
+            return true;
+        }
     }
 
     private IAsyncEnumerable<StoreItem> ScanAsync(CancellationToken cancellationToken) =>

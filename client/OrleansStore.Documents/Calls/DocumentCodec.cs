@@ -20,7 +20,14 @@ internal sealed class DocumentCodec<T>(StoredCollection collection, JsonTypeInfo
 
     public DocumentShape Shape => shape;
 
-    public T Deserialize(ReadOnlySpan<byte> bytes) => _values.Deserialize(shape.Upgrade(bytes, out _));
+    /// <exception cref="NotSupportedException">The document has a newer version that this program may not read.</exception>
+    public T Deserialize(ReadOnlySpan<byte> bytes)
+    {
+        var json = shape.Upgrade(bytes, out var version);
+        return shape.Version.MayRead(version) ? _values.Deserialize(json) : throw new NotSupportedException(
+            $"A document of '{collection.Keys.Name}' has version {version.Number}, which is not compatible with version {shape.Version.Number} "
+            + "of this program. Read it with the newer program.");
+    }
 
     public void Serialize(T value, IBufferWriter<byte> destination) => destination.Write(Write(value, collection.Schema).Span);
 
@@ -38,9 +45,9 @@ internal sealed class DocumentCodec<T>(StoredCollection collection, JsonTypeInfo
     public ReadOnlyMemory<byte> WriteUpdate(T document, StoreItem stored, KnownSchema schema)
     {
         var old = shape.Upgrade(stored.Value.Span, out var version).ToArray();
-        if (version > shape.Version)
+        if (version.Number > shape.Version.Number)
         {
-            throw Outdated(stored, $"has version {version}, and this program knows only version {shape.Version}");
+            throw Outdated(stored, $"has version {version.Number}, and this program knows only version {shape.Version.Number}");
         }
 
         // The value of a required member may follow from the others, so a copy of the old value could be wrong.
@@ -78,7 +85,7 @@ internal sealed class DocumentCodec<T>(StoredCollection collection, JsonTypeInfo
 
     private StoreItem<T> Read<TRecord>(StoreKey key, TRecord record, Func<IValueSerializer<T>, TRecord, StoreItem<T>> read)
     {
-        var id = CollectionKeys.IdOf(key);
+        var id = DocumentIds.Of(key);
         try
         {
             return read(this, record) with { Key = StoreKey.FromText(id) };
@@ -91,12 +98,12 @@ internal sealed class DocumentCodec<T>(StoredCollection collection, JsonTypeInfo
     }
 
     private NotSupportedException Outdated(StoreItem stored, string reason) =>
-        new($"The document '{CollectionKeys.IdOf(stored.Key)}' of '{collection.Keys.Name}' {reason}. Update it with the newer program. Nothing was written.");
+        new($"The document '{DocumentIds.Of(stored.Key)}' of '{collection.Keys.Name}' {reason}. Update it with the newer program. Nothing was written.");
 
     private void RequireIndexable(T document, KnownSchema schema)
     {
         ArgumentNullException.ThrowIfNull(document);
-        if (DeclaredMember.HasReferences(typeInfo.Options) && schema.Status.Indexes.Any(static index => index.Phase != IndexPhase.Dropped))
+        if (DeclaredMember.HasReferences(typeInfo.Options) && schema.Indexes.Any(static index => index.Phase != IndexPhase.Dropped))
         {
             throw new NotSupportedException($"'{collection.Keys.Name}' has indexes. {DeclaredMember.ReferencesProblem}");
         }

@@ -21,6 +21,11 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
     public Operation PutOf(string id, T document, TimeSpan? timeToLive, KnownSchema schema) => Operation.Put(
         collection.Keys.Document(id), codec.Write(document, schema), codec.ContentType, timeToLive is { } time ? Expiry.After(time) : Expiry.Never);
 
+    /// <summary>Refuses a put with a new unique value while the collection has documents whose version may store that value differently.</summary>
+    /// <exception cref="InvalidOperationException">It does.</exception>
+    public ValueTask CheckGainsAsync(Operation put, HashSet<UniqueValue> held, KnownSchema schema, CancellationToken cancellationToken) =>
+        schema.HasUniqueVersions && !UniqueValue.Of(put.Value, schema.Unique).IsSubsetOf(held) ? collection.RequireCompatibleAsync(cancellationToken) : default;
+
     public async ValueTask<Revision> PutAsync(string id, T document, WriteCondition condition, TimeSpan? timeToLive, CancellationToken cancellationToken) =>
         (await WriteAsync(id, schema => PutOf(id, document, timeToLive, schema), condition, cancellationToken).ConfigureAwait(false)).Revision;
 
@@ -34,6 +39,7 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
         var all = documents.Take(PutManyExtensions.MaxPuts + 1).ToList();
         var schema = await collection.DeclareAsync(prefersNearby: false, cancellationToken).ConfigureAwait(false);
         var puts = all.ConvertAll(each => PutOf(each.Key, each.Value, timeToLive, schema));
+        await (schema.HasUniqueVersions ? collection.RequireCompatibleAsync(cancellationToken) : default).ConfigureAwait(false);
         var results = await collection.Store.TryPutManyAsync(puts, options: null, cancellationToken).ConfigureAwait(false);
         var named = results.Select((result, i) =>
             (result.Error is { } error && collection.Explain(error) is UniqueIndexException unique ? new PutResult(unique) : result)
@@ -90,6 +96,7 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
         {
             var schema = collection.Schema;
             var write = create(schema);
+            await CheckGainsAsync(write, held: [], schema, cancellationToken).ConfigureAwait(false);
             var (conditions, isPut) = (condition.ToGuards(write.Key), write.Kind == OperationKind.Put);
             var transaction = new Transaction(isPut ? [schema.GuardFor(write.Key), .. conditions] : conditions, [write], StoreLimits.MaxValueBytes);
             switch (await CommitAsync(transaction, cancellationToken).ConfigureAwait(false))

@@ -20,6 +20,13 @@ internal sealed class KnownSchema(CollectionStatus status, List<DeclaredIndex> d
             .SelectMany(static pairs => pairs.Select(static pair => pair.First)),
     ];
 
+    /// <summary>The indexes that programs have declared.</summary>
+    public IEnumerable<IndexInfo> Indexes => status.Indexes.Where(static index => index.Definition.Name != DocumentVersion.IndexName);
+
+    /// <summary>Whether a unique index may have to compare values that different versions store differently.</summary>
+    public bool HasUniqueVersions { get; } = status.Indexes.Any(static index => index.Definition.Name == DocumentVersion.IndexName)
+        && Live(status).Any(static index => index.Definition.IsUnique);
+
     public IEnumerable<IndexInfo> Unique => Live(status).Where(static index => index.Definition.IsUnique);
 
     /// <summary>Whether a document lacks a required member, or does not have the shape of its path.</summary>

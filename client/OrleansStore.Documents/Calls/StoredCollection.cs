@@ -1,4 +1,7 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Diagnostics;
+using System.Text.Json;
 using OrleansStore.Client;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Documents.Declarations;
@@ -11,9 +14,9 @@ namespace OrleansStore.Documents.Calls;
 /// <param name="store">The view.</param>
 /// <param name="keys">The name and the keys.</param>
 /// <param name="declared">The indexes of the program.</param>
-/// <param name="hasUpgrades">Whether the program upgrades older documents when it reads them.</param>
+/// <param name="version">The version of the documents that the program writes.</param>
 /// <param name="clock">The clock for waits.</param>
-internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<DeclaredIndex> declared, bool hasUpgrades, TimeProvider clock)
+internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<DeclaredIndex> declared, DocumentVersion version, TimeProvider clock)
 {
     private const int MaxQueryAttempts = 20;
 
@@ -21,8 +24,15 @@ internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<D
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxTimeWithoutProgress = TimeSpan.FromMinutes(2);
 
+    // No document has the version 0, so this query only checks the versions.
+    private static readonly IndexQuery VersionProbe = new(DocumentVersion.IndexName) { Equal = [[JsonElement.Parse("0")]], Limit = 1 };
+
+    private readonly ConcurrentDictionary<string, bool> _withdrawn = new(concurrencyLevel: 1, capacity: 0);
     private readonly ITransport _transport = store is IForwardingStore own ? own.Transport : new CustomStoreTransport(store);
     private volatile KnownSchema? _schema;
+
+    /// <summary>The options of a read that must not be outdated, even in a session.</summary>
+    public static ReadOptions Latest { get; } = new() { Consistency = ReadConsistency.Linearizable };
 
     public IStore Store => store;
 
@@ -33,21 +43,34 @@ internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<D
     /// <summary>It may be outdated, so every put has its guard.</summary>
     public KnownSchema Schema => _schema!;
 
+    private IEnumerable<DeclaredIndex> Claimed => declared.Where(index => !_withdrawn.ContainsKey(index.Definition.Name));
+
     /// <summary>Creates the collection and the declared indexes unless they exist, and waits until they are enforced.</summary>
     /// <exception cref="InvalidOperationException">A declaration contradicts a stored index, or there would be too many.</exception>
     public async ValueTask<KnownSchema> DeclareAsync(bool prefersNearby, CancellationToken cancellationToken)
     {
-        var change = new CollectionChange { Creates = true, Declare = hasUpgrades ? [] : [.. declared.Select(static index => index.Definition)] };
-        var schema = await ChangeAsync(change, prefersNearby, cancellationToken).ConfigureAwait(false);
-        if (hasUpgrades && !declared.TrueForAll(index => schema.Find(index.Definition.Name)?.Definition is { } stored
-            && ReferenceEquals(stored.Refine(index.Definition), stored)))
+        var schema = version.Number > 1 ? null : await TryDeclareAsIsAsync(prefersNearby, cancellationToken).ConfigureAwait(false);
+        if (schema is null)
         {
-            change = change with { Declare = [.. declared.Select(index => schema.Find(index.Definition.Name) is null ? index.Strict : index.Definition)] };
-            schema = await ChangeAsync(change, prefersNearby: false, cancellationToken).ConfigureAwait(false);
+            var change = new CollectionChange { Creates = true, Declare = version.Number > 1 ? [DocumentVersion.Index] : [] };
+            var stored = schema = await ChangeAsync(change, prefersNearby, cancellationToken).ConfigureAwait(false);
+            var indexes = Claimed.Select(index => index.Against(stored.Find(index.Definition.Name)?.Definition, version.Number > 1)).ToImmutableArray();
+            if (!indexes.All(index => stored.Find(index.Name)?.Definition is { IsDropped: false } own && own.IsSameAs(index)))
+            {
+                schema = await ChangeAsync(change with { Declare = indexes }, prefersNearby: false, cancellationToken).ConfigureAwait(false);
+            }
         }
 
         return await WaitAsync(schema, static status => status.IsPreparing, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Stops declaring an index, because this program has dropped it.</summary>
+    public void Withdraw(string index) => _withdrawn[index] = true;
+
+    /// <summary>Requires that all documents have a version that is compatible with this program's, so that the unique indexes compare like with like.</summary>
+    /// <exception cref="InvalidOperationException">One has another version.</exception>
+    public async ValueTask RequireCompatibleAsync(CancellationToken cancellationToken) =>
+        await QueryAsync(VersionProbe, Latest, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Loads the schema after the guard of a write has failed, unless another call has done so meanwhile.</summary>
     public async ValueTask RefreshAsync(KnownSchema outdated, CancellationToken cancellationToken)
@@ -67,7 +90,7 @@ internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<D
             var request = new Request.Collection(keys.Name, change) { PrefersNearby = prefersNearby };
             return new KnownSchema(await _transport.ExecuteAsync(request, cancellationToken).ConfigureAwait(false), declared);
         }
-        catch (StoreException refusal) when (refusal.Code == ErrorCode.PreconditionFailed)
+        catch (StoreException refusal) when (refusal.Code == ErrorCode.PreconditionFailed || (refusal.Code == ErrorCode.IndexNotReady && change.Creates))
         {
             throw new InvalidOperationException(refusal.Message, refusal);
         }
@@ -119,24 +142,25 @@ internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<D
 
     public static bool IsBuilding(CollectionStatus status) => status.Indexes.Any(static index => index.Phase == IndexPhase.Building);
 
-    public IEnumerable<IndexNotReadyException> FindFailed(KnownSchema schema) => declared.Select(index => schema.Find(index.Definition.Name))
+    public IEnumerable<IndexNotReadyException> FindFailed(KnownSchema schema) => declared.Select(static index => index.Definition.Name)
+        .Append(DocumentVersion.IndexName).Select(schema.Find)
         .Where(static index => index?.Phase == IndexPhase.Failed).Select(index => new IndexNotReadyException(keys.Name, IndexStatus.Of(index!)));
 
     /// <summary>Runs a query. If its index is missing, as after a restore, it is declared again.</summary>
     /// <exception cref="ArgumentException">The query is invalid.</exception>
     /// <exception cref="IndexNotReadyException">The index is not ready.</exception>
-    public async ValueTask<IndexPage> QueryAsync(IndexQuery query, CancellationToken cancellationToken)
+    public async ValueTask<IndexPage> QueryAsync(IndexQuery query, ReadOptions? options, CancellationToken cancellationToken)
     {
         for (var attempt = 0; ; attempt++)
         {
             try
             {
-                return await QueryOnceAsync(query, cancellationToken).ConfigureAwait(false);
+                return await QueryOnceAsync(query with { Version = version }, options, cancellationToken).ConfigureAwait(false);
             }
             catch (StoreException refusal) when (refusal.Code is ErrorCode.IndexNotReady or ErrorCode.NotFound && attempt < MaxQueryAttempts)
             {
                 var schema = await DeclareAsync(prefersNearby: false, cancellationToken).ConfigureAwait(false);
-                if (schema.Find(query.Index) is { Phase: not IndexPhase.Ready } index)
+                if (new[] { schema.Find(query.Index), schema.Find(DocumentVersion.IndexName) }.FirstOrDefault(IsNotReady) is { } index)
                 {
                     throw new IndexNotReadyException(keys.Name, IndexStatus.Of(index));
                 }
@@ -148,15 +172,19 @@ internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<D
     }
 
     /// <exception cref="ArgumentException">The query is invalid.</exception>
-    public async ValueTask<IndexPage> QueryOnceAsync(IndexQuery query, CancellationToken cancellationToken)
+    public async ValueTask<IndexPage> QueryOnceAsync(IndexQuery query, ReadOptions? options, CancellationToken cancellationToken)
     {
         try
         {
-            return await _transport.ExecuteAsync(new Request.QueryIndex(keys.Name, query), cancellationToken).ConfigureAwait(false);
+            return await _transport.ExecuteAsync(new Request.QueryIndex(keys.Name, query, options), cancellationToken).ConfigureAwait(false);
         }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.BadRequest)
         {
             throw new ArgumentException(refusal.Message, refusal);
+        }
+        catch (StoreException refusal) when (refusal.Code == ErrorCode.PreconditionFailed)
+        {
+            throw new InvalidOperationException(refusal.Message, refusal);
         }
     }
 
@@ -167,7 +195,8 @@ internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<D
     public Exception? Explain(StoreException error) => error switch
     {
         { Code: ErrorCode.DuplicateValue, Refusal: { } refusal } => new UniqueIndexException(
-            keys.Name, refusal.Index, CollectionKeys.IdOf(refusal.Document), refusal.Holder is { } holder ? CollectionKeys.IdOf(holder) : ""),
+            keys.Name, refusal.Index, DocumentIds.Of(refusal.Document), refusal.Holder is { } holder ? DocumentIds.Of(holder) : ""),
+        { Refusal.Reason: DocumentVersion.Lowered } => new NotSupportedException(error.Message, error),
         { Code: ErrorCode.InvalidDocument } => new ArgumentException(error.Message, error),
         _ => null,
     };
@@ -178,4 +207,20 @@ internal sealed class StoredCollection(IStore store, CollectionKeys keys, List<D
     /// <summary>Waits before a repetition. The pause doubles with each one.</summary>
     public Task PauseAsync(int repetitions, CancellationToken cancellationToken) =>
         Task.Delay(TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(repetitions, 10), MaxPause.Ticks)), clock, cancellationToken);
+
+    private static bool IsNotReady(IndexInfo? index) => index is { Phase: not IndexPhase.Ready };
+
+    /// <summary>Returns null if the store has another definition of an index, which may still suit this program.</summary>
+    private async ValueTask<KnownSchema?> TryDeclareAsIsAsync(bool prefersNearby, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var change = new CollectionChange { Creates = true, Declare = [.. Claimed.Select(static index => index.Definition)] };
+            return await ChangeAsync(change, prefersNearby, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InvalidOperationException refusal) when (refusal.InnerException is StoreException)
+        {
+            return null;
+        }
+    }
 }

@@ -33,7 +33,7 @@ internal sealed record UniqueValue
         foreach (var index in document is null ? [] : indexes)
         {
             var rows = 0;
-            new IndexRows(index.Definition.Members).Visit(document!.RootElement, row =>
+            new IndexRows(index.Definition.Members, index.Definition.HasExactCase).Visit(document!.RootElement, row =>
             {
                 _ = TryCreate(index.Definition, row) is { } value && found.Add(value);
                 return ++rows < IndexLimits.MaxRows;

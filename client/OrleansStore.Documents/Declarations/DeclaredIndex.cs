@@ -11,4 +11,14 @@ internal sealed record DeclaredIndex(IndexDefinition Definition, ImmutableArray<
     {
         Members = [.. Definition.Members.Select(static member => member with { Default = null, IsRequired = true, Levels = member.Path.Length })],
     };
+
+    /// <summary>Returns the definition to declare, given the stored one; null if there is none.</summary>
+    /// <remarks>No default matters if the stored index requires a member, because then no document in it omits that.</remarks>
+    public IndexDefinition Against(IndexDefinition? stored, bool hasUpgrades) => stored is null ? hasUpgrades ? Strict : Definition
+        : !stored.HasMembersOf(Definition) ? Definition
+        : Definition with
+        {
+            Members = [.. Definition.Members.Zip(stored.Members, static (own, other) =>
+                other.IsRequired && other.Levels >= own.Levels ? other with { IgnoresCase = own.IgnoresCase } : own)],
+        };
 }

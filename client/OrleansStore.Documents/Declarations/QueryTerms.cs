@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Text.Json;
+using OrleansStore.Client;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents.Declarations;
@@ -11,6 +12,9 @@ internal sealed record QueryTerms(DeclaredIndex Index, IndexQuery Query)
     /// <summary>Whether a list of alternatives is empty, so that no document matches.</summary>
     public bool IsEmpty => Query.Equal.Any(static values => values.IsEmpty)
         || Query.Where.Any(static filter => filter.Condition.AnyOf is { IsDefault: false, IsEmpty: true });
+
+    /// <summary>The consistency, position and timeout of its reads; null for the defaults.</summary>
+    public ReadOptions? Options { get; init; }
 
     private ValueCondition Range => Query.Range ?? new();
 
@@ -30,7 +34,14 @@ internal sealed record QueryTerms(DeclaredIndex Index, IndexQuery Query)
     public QueryTerms Equal(object? value) => WithEqual([value]);
 
     // A list of numbers is no array of objects, so it arrives as the only argument.
-    public QueryTerms AnyOf(object?[] values) => WithEqual(values is [IEnumerable list] && !Next.Values.IsValue(list) ? list.Cast<object?>() : values);
+    public static IEnumerable<object?> Flatten(DeclaredMember member, object?[] values) =>
+        values is [IEnumerable list] && !member.Values.IsValue(list) ? list.Cast<object?>() : values;
+
+    public QueryTerms AnyOf(object?[] values) => WithEqual(Flatten(Next, values));
+
+    public QueryTerms NoneOf(object?[] values) => Range.NoneOf.IsDefault
+        ? With(Range with { NoneOf = Alternatives(Next, Flatten(Next, values)) })
+        : throw new ArgumentException("A query excludes values of a member once. List them all in one NoneOf.");
 
     public QueryTerms Above(object value, bool isInclusive) => Bound(Range.AtLeast ?? Range.GreaterThan, value) is var bound && isInclusive
         ? With(Range with { AtLeast = bound })

@@ -4,15 +4,27 @@ using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents.Records;
 
-/// <summary>The keys of the documents of a collection. This is a stored format, which infra/docs/guides/documents.md describes.</summary>
+/// <summary>The keys of the documents of a collection.</summary>
 internal sealed class CollectionKeys(string name)
 {
+    private readonly byte[] _name = Encoding.UTF8.GetBytes(name);
+
     public string Name => name;
 
     public string Documents { get; } = LayerName.ToPrefix(name) + "doc/";
 
-    /// <summary>Returns the id in the key of a document, which may have the prefix of a namespace.</summary>
-    public static string IdOf(StoreKey document) => KeyText.Decode(Encoding.UTF8.GetString(CollectionName.IdOf(document).Span));
-
-    public StoreKey Document(string id) => StoreKey.FromText(Documents + LayerName.EncodeId(id));
+    /// <summary>Returns the key at which a new document is stored.</summary>
+    /// <exception cref="ArgumentException">No document can have this id.</exception>
+    public StoreKey Document(string id)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        try
+        {
+            return DocumentIds.KeyOf(_name, id);
+        }
+        catch (StoreException invalid)
+        {
+            throw new ArgumentException(invalid.Message, nameof(id), invalid);
+        }
+    }
 }

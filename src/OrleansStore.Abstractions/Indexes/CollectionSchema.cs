@@ -9,6 +9,8 @@ namespace OrleansStore.Indexes;
 /// <param name="MinVersion">The lowest <see cref="DocumentJson.VersionName"/> that a write may have.</param>
 internal sealed record CollectionSchema(ImmutableArray<IndexDefinition> Indexes, int MinVersion = 1)
 {
+    public const string LevelProblem = "An index with exactCase needs feature level 10. Finalize the upgrade first.";
+
     private const int ClientFormat = 1;
     private const int CurrentFormat = 2;
 
@@ -41,6 +43,9 @@ internal sealed record CollectionSchema(ImmutableArray<IndexDefinition> Indexes,
         }
     }
 
+    /// <summary>Whether it has a definition that the replicas of release 0.9 cannot read.</summary>
+    public bool NeedsLevel10 => Indexes.Any(static index => index.HasExactCase);
+
     public IndexDefinition? Find(string name) => Indexes.FirstOrDefault(index => index.Name == name);
 
     /// <summary>Returns the schema after a change, or this instance if it changes nothing.</summary>
@@ -51,12 +56,7 @@ internal sealed record CollectionSchema(ImmutableArray<IndexDefinition> Indexes,
         foreach (var declared in change.Declare)
         {
             IndexJson.Validate(declared);
-            schema = schema.Find(declared.Name) is not { } stored
-                ? schema with { Indexes = schema.Indexes.Add(declared with { Generation = 1, IsDropped = false }) }
-                : schema.With(stored, stored.Refine(declared) ?? throw new StoreException(
-                    ErrorCode.PreconditionFailed,
-                    $"The index '{stored.Name}' of '{collection}' is stored as {stored.Describe()}, but declared as {declared.Describe()}. "
-                    + "Declare the new definition under another name, and drop the old index when no program uses it."));
+            schema = schema.Declare(collection, declared with { Generation = 1, IsDropped = false });
         }
 
         if (change.Rebuild is { } rebuilt && schema.Require(collection, rebuilt) is var old)
@@ -66,7 +66,9 @@ internal sealed record CollectionSchema(ImmutableArray<IndexDefinition> Indexes,
 
         if (change.Drop is { } dropped && schema.Require(collection, dropped) is { IsDropped: false } live)
         {
-            schema = schema.With(live, live with { IsDropped = true });
+            schema = live.Name != DocumentVersion.IndexName
+                ? schema.With(live, live with { IsDropped = true })
+                : throw IndexJson.Invalid($"The index '{live.Name}' cannot be dropped, because the queries of programs with versions need it.");
         }
 
         return schema.IsWithinLimits ? schema : throw new StoreException(ErrorCode.PreconditionFailed, TooManyIndexes);
@@ -140,6 +142,39 @@ internal sealed record CollectionSchema(ImmutableArray<IndexDefinition> Indexes,
         var index = new IndexDefinition(name, IndexJson.ReadMembers(json), IndexJson.ReadFlag(json, "isUnique"), IndexJson.ReadFlag(json, "ignoresCase"));
         IndexJson.Validate(index);
         return index with { IsDropped = DocumentJson.TryGetText(DocumentJson.Find(json, "state")) == nameof(IndexPhase.Dropped) };
+    }
+
+    private CollectionSchema Declare(string collection, IndexDefinition declared)
+    {
+        if (declared.Name == DocumentVersion.IndexName && !DocumentVersion.Index.IsSameAs(declared))
+        {
+            throw IndexJson.Invalid($"The name '{declared.Name}' is reserved for the index of the versions of documents.");
+        }
+
+        if (Find(declared.Name) is not { } stored)
+        {
+            return this with { Indexes = Indexes.Add(declared) };
+        }
+
+        // An older instance may still declare an index that was dropped. That is harmless unless it relies on the index to refuse duplicates.
+        if (stored.IsDropped)
+        {
+            return !declared.IsUnique && stored.HasMembersOf(declared) ? this : throw new StoreException(
+                stored.HasMembersOf(declared) ? ErrorCode.IndexNotReady : ErrorCode.PreconditionFailed,
+                $"The index '{stored.Name}' of '{collection}' was dropped, so it cannot be declared as {declared.Describe()}. "
+                + "Remove the declaration, or give it another name.");
+        }
+
+        if (stored.IsSameAs(declared))
+        {
+            return this;
+        }
+
+        // The schemas of release 0.8 have no rules for omitted members, so the declaration that adopts one supplies them.
+        return HasClientFormat && stored.HasMembersOf(declared) ? With(stored, stored with { Members = declared.Members }) : throw new StoreException(
+            ErrorCode.PreconditionFailed,
+            $"The index '{stored.Name}' of '{collection}' is stored as {stored.Describe()}, but declared as {declared.Describe()}. "
+            + "Declare it as it is stored. To change it, declare the new definition under another name, and drop the old index when no program uses it.");
     }
 
     private CollectionSchema With(IndexDefinition old, IndexDefinition changed) =>

@@ -23,7 +23,7 @@ internal enum IndexPhase : byte
 }
 
 /// <summary>A document that does not agree with an index.</summary>
-/// <param name="Id">The part of its key after <c>NAME/@doc/</c>.</param>
+/// <param name="Id">Its id. The stored state has the part of its key after <c>NAME/@doc/</c> instead.</param>
 /// <param name="Message">A sentence that contains no values of the document.</param>
 internal sealed record DocumentProblem(string Id, string Message);
 

@@ -26,7 +26,7 @@ internal static class DocumentIds
         var escaped = IsValid(id) ? Encoding.UTF8.GetBytes(KeyText.Encode(id)) : null;
         return escaped is not null && CollectionName.DocumentsOf(collection).Length + escaped.Length <= StoreLimits.MaxKeyBytes
             ? CollectionName.DocumentOf(collection, escaped)
-            : throw new StoreException(ErrorCode.BadRequest, LayerName.InvalidId);
+            : throw new StoreException(ErrorCode.BadRequest, $"{LayerName.InvalidId} It consists of whole characters.");
     }
 
     /// <summary>Returns the other key that the id of a key could have: the literal one for an escaped one, and the reverse. Most ids have none.</summary>

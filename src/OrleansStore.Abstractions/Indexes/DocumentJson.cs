@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Unicode;
 
@@ -28,12 +29,12 @@ internal static class DocumentJson
         }
     }
 
-    /// <summary>Finds a member as typed records do: a name that differs only in case matches too. The result is undefined if there is none.</summary>
-    public static JsonElement Find(JsonElement parent, string name)
+    /// <summary>Finds a member by its name, or else by one that differs only in case. The result is undefined if there is none.</summary>
+    public static JsonElement Find(JsonElement parent, string name, bool hasExactCase = false)
     {
         try
         {
-            if (parent.TryGetProperty(name, out var exact))
+            if (parent.TryGetProperty(name, out var exact) || hasExactCase)
             {
                 return exact;
             }
@@ -46,7 +47,9 @@ internal static class DocumentJson
         var (folded, found) = (CaseFolding.Fold(name), default(JsonElement));
         foreach (var member in parent.EnumerateObject())
         {
-            found = TryGetName(member) is { } other && other.Length == name.Length && CaseFolding.Fold(other) == folded ? member.Value : found;
+            found = TryGetName(member) is { } other && other.Length == name.Length && (hasExactCase ? other == name : CaseFolding.Fold(other) == folded)
+                ? member.Value
+                : found;
         }
 
         return found;
@@ -59,6 +62,26 @@ internal static class DocumentJson
         { ValueKind: JsonValueKind.Number } json when json.TryGetInt32(out var version) && version > 0 => version,
         _ => 0,
     };
+
+    /// <summary>Whether valid JSON has a name or a text with half of a surrogate pair, which is no Unicode.</summary>
+    public static bool HasHalfSurrogate(ReadOnlySpan<byte> json)
+    {
+        var awaitsLow = false;
+        for (var at = json.IndexOf((byte)'\\'); at >= 0; at = json.IndexOf((byte)'\\'))
+        {
+            var isUnit = json[at + 1] == 'u';
+            var unit = isUnit ? (char)ushort.Parse(json.Slice(at + 2, 4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture) : '\0';
+            if (awaitsLow != char.IsLowSurrogate(unit) || (awaitsLow && at > 0))
+            {
+                return true;
+            }
+
+            awaitsLow = char.IsHighSurrogate(unit);
+            json = json[(at + (isUnit ? 6 : 2))..];
+        }
+
+        return awaitsLow;
+    }
 
     /// <summary>Returns null if the value is no string, or has half of a surrogate pair.</summary>
     public static string? TryGetText(JsonElement value) =>

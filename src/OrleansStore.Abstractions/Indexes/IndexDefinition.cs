@@ -31,9 +31,6 @@ internal sealed record IndexMember(ImmutableArray<string> Path, ValueKind Kind)
     /// <summary>Whether this member ignores case even if its index does not, as the names of an enum do.</summary>
     public bool IgnoresCase { get; init; }
 
-    /// <summary>Whether it has a default, is required or ignores case.</summary>
-    public bool HasRules => Default is not null || IsRequired || IgnoresCase;
-
     public override string ToString() => string.Join('.', Path).Replace("." + Elements, Elements, StringComparison.Ordinal);
 }
 
@@ -50,32 +47,36 @@ internal sealed record IndexDefinition(string Name, ImmutableArray<IndexMember> 
     /// <summary>Whether the index was dropped. Its name stays reserved, so that an older program does not create it again.</summary>
     public bool IsDropped { get; init; }
 
+    /// <summary>Whether names match only in their exact case. Otherwise one in another case counts if the exact one is absent.</summary>
+    /// <remarks>It needs feature level 10.</remarks>
+    public bool HasExactCase { get; init; }
+
     public bool HasArray => Members.Any(static member => member.Path.Contains(IndexMember.Elements));
 
-    public string Describe() => $"{(IsUnique ? "unique " : "")}({string.Join(", ", Members.Select(Describe))}){(IgnoresCase ? " ignoring case" : "")}";
+    public string Describe() => $"{(IsUnique ? "unique " : "")}({string.Join(", ", Members.Select(Describe))}){(IgnoresCase ? " ignoring case" : "")}"
+        + (HasExactCase ? " with names in exact case" : "");
 
-    /// <summary>Returns this index with the rules that a declaration adds to members without any; null if the declaration contradicts it.</summary>
-    /// <remarks>The result is this instance if the declaration adds nothing. Paths are compared as documents are read, without regard to case.</remarks>
-    public IndexDefinition? Refine(IndexDefinition declared)
-    {
-        if ((IsUnique, IgnoresCase, Members.Length) != (declared.IsUnique, declared.IgnoresCase, declared.Members.Length)
-            || Members.Zip(declared.Members, Contradict).Contains(true))
-        {
-            return null;
-        }
+    /// <summary>Whether a declaration gives every document the same entries as this index does.</summary>
+    public bool IsSameAs(IndexDefinition declared) => HasMembersOf(declared) && !Members.Zip(declared.Members, HaveSameRules).Contains(false);
 
-        ImmutableArray<IndexMember> members =
-            [.. Members.Zip(declared.Members, static (own, other) => !own.HasRules && other.HasRules ? other with { Path = own.Path } : own)];
-        return IsDropped || members.SequenceEqual(Members) ? this : this with { Members = members };
-    }
+    /// <summary>Whether a declaration differs from this index at most in the rules of its members.</summary>
+    public bool HasMembersOf(IndexDefinition declared) =>
+        (IsUnique, IgnoresCase, HasExactCase, Members.Length) == (declared.IsUnique, declared.IgnoresCase, declared.HasExactCase, declared.Members.Length)
+        && Members.Zip(declared.Members).All(pair => pair.First.Kind == pair.Second.Kind && NamesOf(pair.First).SequenceEqual(NamesOf(pair.Second)));
 
     private static string Describe(IndexMember member) => $"{member}: {member.Kind}{DescribeRules(member)}";
 
     private static string DescribeRules(IndexMember member) => (member.IgnoresCase ? " ignoring case" : "") + (member.IsRequired ? " required" : "")
-        + (member.Default is { } value ? $" default {value.GetRawText()}" : "");
+        + (member.Default is { } value ? $" default {value.GetRawText()}" : "") + (member.Levels > 1 ? $" at {member.Levels} levels" : "");
 
-    private static bool Contradict(IndexMember own, IndexMember other) =>
-        own.Kind != other.Kind || !own.Path.Select(CaseFolding.Fold).SequenceEqual(other.Path.Select(CaseFolding.Fold))
-        || (own.Default is { } value && other.Default is { } otherValue
-            && !ValueCodec.AreEqual(value, otherValue, own.Kind, own.IgnoresCase || other.IgnoresCase));
+    private IEnumerable<string> NamesOf(IndexMember member) => HasExactCase ? member.Path : member.Path.Select(CaseFolding.Fold);
+
+    private bool HaveSameRules(IndexMember own, IndexMember other)
+    {
+        var ignoresCase = own.Kind == ValueKind.Text && (IgnoresCase || own.IgnoresCase);
+        return ignoresCase == (own.Kind == ValueKind.Text && (IgnoresCase || other.IgnoresCase))
+            && own.IsRequired == other.IsRequired
+            && ValueCodec.AreEqual(own.Default ?? default, other.Default ?? default, own.Kind, ignoresCase)
+            && (own is { IsRequired: false, Default: null } || Math.Min(own.Levels, own.Path.Length) == Math.Min(other.Levels, own.Path.Length));
+    }
 }

@@ -22,12 +22,13 @@ internal static class IndexJson
     /// <summary>Reads a definition. Without the argument <paramref name="name"/>, the JSON must have the name.</summary>
     public static IndexDefinition ReadDefinition(JsonElement json, string? name = null)
     {
-        RequireOnly(json, "An index", "name", "members", "unique", "ignoreCase", "generation", "dropped");
+        RequireOnly(json, "An index", "name", "members", "unique", "ignoreCase", "exactCase", "generation", "dropped");
         var own = json.TryGetProperty("name", out var given) ? ReadText(given, "name") : name;
         var index = new IndexDefinition(own ?? "", ReadMembers(json), ReadFlag(json, "unique"), ReadFlag(json, "ignoreCase"))
         {
             Generation = ReadNumber(json, "generation"),
             IsDropped = ReadFlag(json, "dropped"),
+            HasExactCase = ReadFlag(json, "exactCase"),
         };
         Validate(index);
         return name is null || name == own ? index : throw Invalid($"The definition of the index '{name}' has another name.");
@@ -74,9 +75,11 @@ internal static class IndexJson
             throw Invalid($"A path has 1 to {IndexLimits.MaxDepth} names, and begins with the name of a member of the document.");
         }
 
-        if (member.Default is { } value && (member.IsRequired || ValueCodec.TryEncode(value, member.Kind, ignoresCase: false) is null))
+        if (member.Default is { } value && (member.IsRequired || ValueCodec.TryEncode(value, member.Kind, ignoresCase: false) is null
+            || (member.Kind == ValueKind.Duration && TimeText.ParseUnits(DocumentJson.TryGetText(value) ?? "") is not null)))
         {
-            throw Invalid($"The default of {member} must be of the kind {NameOf(member.Kind)}, and a required member has none.");
+            var form = member.Kind == ValueKind.Duration ? " in the form 01:30:00" : "";
+            throw Invalid($"The default of {member} must be of the kind {NameOf(member.Kind)}{form}, and a required member has none.");
         }
     }
 
@@ -109,9 +112,10 @@ internal static class IndexJson
         writer.WriteEndArray();
         WriteFlag(writer, "unique", index.IsUnique);
         WriteFlag(writer, "ignoreCase", index.IgnoresCase);
+        WriteFlag(writer, "exactCase", index.HasExactCase);
     }
 
-    public static void WriteProperties(Utf8JsonWriter writer, IndexMember member)
+    public static void WriteProperties(Utf8JsonWriter writer, IndexMember member, bool omitsKind = false)
     {
         writer.WriteStartArray("path");
         foreach (var name in member.Path)
@@ -120,7 +124,11 @@ internal static class IndexJson
         }
 
         writer.WriteEndArray();
-        writer.WriteString("kind", NameOf(member.Kind));
+        if (!omitsKind)
+        {
+            writer.WriteString("kind", NameOf(member.Kind));
+        }
+
         if (member.Default is { } value)
         {
             writer.WritePropertyName("default");

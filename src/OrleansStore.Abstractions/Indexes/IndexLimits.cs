@@ -44,6 +44,9 @@ internal static class IndexLimits
     public const int MaxGainedValues = 512;
 
     public const int MaxProblems = 20;
+
+    /// <summary>The most documents with one value that a failed unique index keeps track of. It bounds the size of a claim.</summary>
+    public const int MaxHolders = 32;
     public const int MaxAlternatives = 32;
     public const int MaxFilters = 8;
 

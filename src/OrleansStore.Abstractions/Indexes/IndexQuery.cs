@@ -9,6 +9,9 @@ internal sealed record ValueCondition
     /// <summary>The value must be one of these, which may include a JSON null. The default value of the array means any.</summary>
     public ImmutableArray<JsonElement> AnyOf { get; init; }
 
+    /// <summary>The value must be none of these, and in an array no element may be. The default value of the array excludes nothing.</summary>
+    public ImmutableArray<JsonElement> NoneOf { get; init; }
+
     public JsonElement? GreaterThan { get; init; }
 
     public JsonElement? AtLeast { get; init; }
@@ -21,7 +24,12 @@ internal sealed record ValueCondition
 }
 
 /// <summary>A condition on a member that the index need not have. For an array, one element must meet it. Values of another kind do not.</summary>
-internal sealed record DocumentFilter(IndexMember Member, ValueCondition Condition);
+/// <remarks>If the member is required, a document that lacks it fails the query.</remarks>
+internal sealed record DocumentFilter(IndexMember Member, ValueCondition Condition)
+{
+    /// <summary>Whether the caller has named no kind. Each value of the condition then matches only values of its own JSON type.</summary>
+    public bool IsUntyped { get; init; }
+}
 
 /// <summary>A query of one index.</summary>
 /// <param name="Index">The name of the index.</param>
@@ -30,7 +38,7 @@ internal sealed record IndexQuery(string Index)
     /// <summary>The alternatives for each leading member. Results are sorted by the following members, and then by id.</summary>
     public ImmutableArray<ImmutableArray<JsonElement>> Equal { get; init; } = [];
 
-    /// <summary>Bounds or a prefix for the next member, without <see cref="ValueCondition.AnyOf"/>; null for none.</summary>
+    /// <summary>Bounds, a prefix or excluded values for the next member, without <see cref="ValueCondition.AnyOf"/>; null for none.</summary>
     public ValueCondition? Range { get; init; }
 
     public ImmutableArray<DocumentFilter> Where { get; init; } = [];
@@ -48,6 +56,9 @@ internal sealed record IndexQuery(string Index)
 
     /// <summary>Whether a lookup of one value of a unique index returns <see cref="IndexPage.Guard"/>. Any other query is refused.</summary>
     public bool IsGuarded { get; init; }
+
+    /// <summary>The version of the caller; null for none. The query fails while the collection has a document of an incompatible one.</summary>
+    public DocumentVersion? Version { get; init; }
 }
 
 /// <summary>The result of an <see cref="IndexQuery"/>.</summary>

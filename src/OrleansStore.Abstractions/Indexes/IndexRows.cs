@@ -9,10 +9,14 @@ internal sealed class IndexRows
 {
     private readonly ImmutableArray<IndexMember> _members;
     private readonly Node _root;
+    private readonly Func<string, JsonElement, JsonElement> _find;
 
-    public IndexRows(ImmutableArray<IndexMember> members)
+    /// <param name="members">The members.</param>
+    /// <param name="hasExactCase">As <see cref="IndexDefinition.HasExactCase"/>.</param>
+    public IndexRows(ImmutableArray<IndexMember> members, bool hasExactCase = false)
     {
         _members = members;
+        _find = (name, parent) => DocumentJson.Find(parent, name, hasExactCase);
         _root = CreateNode("", [.. Enumerable.Range(0, members.Length)], depth: 0);
     }
 
@@ -20,7 +24,7 @@ internal sealed class IndexRows
     /// <returns>Why the document does not have the shape of the paths; null if it does.</returns>
     public string? Visit(JsonElement document, Func<JsonElement[], bool> accept)
     {
-        var walk = new Walk(_members, document, accept);
+        var walk = new Walk(_members, document, _find, accept);
         walk.Continue(new Pending(_root, document, Omitted: 0, Next: null));
         return walk.Problem;
     }
@@ -38,10 +42,11 @@ internal sealed class IndexRows
     /// <summary>A list of the values that the current row has yet to visit, each with the number of omitted names that lead to it.</summary>
     private sealed record Pending(Node Node, JsonElement Value, int Omitted, Pending? Next);
 
-    private sealed class Walk(ImmutableArray<IndexMember> members, JsonElement document, Func<JsonElement[], bool> accept)
+    private sealed class Walk(
+        ImmutableArray<IndexMember> members, JsonElement document, Func<string, JsonElement, JsonElement> find, Func<JsonElement[], bool> accept)
     {
         private readonly JsonElement[] _row = new JsonElement[members.Length];
-        private readonly ElementCache<string, JsonElement> _found = new(document, static (name, parent) => DocumentJson.Find(parent, name));
+        private readonly ElementCache<string, JsonElement> _found = new(document, find);
 
         public string? Problem { get; private set; }
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 
 namespace OrleansStore.Indexes;
 
@@ -28,24 +27,6 @@ internal sealed record ValueRange(byte[] Fixed, byte[] Start, byte[] End)
         values.StartsWith(Fixed) && values[Fixed.Length..] is var rest && rest.SequenceCompareTo(Start) >= 0 && rest.SequenceCompareTo(End) < 0;
 }
 
-/// <summary>Accepts the documents in which a member has a value in one of the ranges. Safe for concurrent use.</summary>
-internal sealed record ValueFilter(IndexMember Member, ImmutableArray<ValueRange> Ranges)
-{
-    private readonly IndexRows _rows = new([Member]);
-
-    public bool Accepts(JsonElement document)
-    {
-        var isFound = false;
-        _ = _rows.Visit(document, row => !(isFound = ValueCodec.TryEncode(row[0], Member.Kind, Member.IgnoresCase) is { } value && Contains([.. value, 0])));
-        return isFound;
-    }
-
-    /// <summary>Returns an index of the member, which is how a filter is validated and sent.</summary>
-    public IndexDefinition ToDefinition() => new("where", [Member], IsUnique: false, IgnoresCase: false);
-
-    private bool Contains(byte[] value) => Ranges.Any(range => range.Contains(value));
-}
-
 /// <summary>Makes a <see cref="ScanRequest"/> of a collection's documents read an index. Immutable.</summary>
 /// <remarks>
 /// The key of each result is its position: the rest of its entry's key after the fixed values. Pages of several buckets can therefore be merged like those of
@@ -59,4 +40,27 @@ internal sealed record IndexScan(IndexScanKind Kind, ReadOnlyMemory<byte> Collec
 
     /// <summary>The first position, in the order of the scan; empty for its beginning.</summary>
     public ReadOnlyMemory<byte> From { get; init; }
+
+    /// <summary>The version of the documents that the reader writes; 0 if it has stated none.</summary>
+    public int ReaderVersion { get; init; }
+
+    /// <summary>Whether the router knows of no <see cref="DocumentVersion.Index"/>. A bucket that has one then does not serve the scan.</summary>
+    public bool ExpectsNoVersions { get; init; }
+
+    /// <summary>Whether a document on which a filter cannot decide is returned as a <see cref="DoubtAt"/>. A router of release 0.9 expects none.</summary>
+    public bool ReportsDoubts { get; init; }
+
+    /// <summary>Returns the result for a document on which a filter cannot decide. It has no value, which every document has.</summary>
+    public static StoreRecord DoubtAt(StoreKey position, int filter, FilterVerdict verdict) => ResultAt(position) with
+    {
+        Flags = ((uint)filter << 8) | (byte)verdict,
+    };
+
+    /// <summary>Returns the index of the filter and its verdict if a result is a <see cref="DoubtAt"/>; otherwise null.</summary>
+    public static (int Filter, FilterVerdict Verdict)? DoubtOf(StoreRecord result) =>
+        result is { ValueBytes: 0, Flags: not 0 } ? ((int)(result.Flags >> 8), (FilterVerdict)(result.Flags & 0xFF)) : null;
+
+    /// <summary>Returns a result that has only a position.</summary>
+    public static StoreRecord ResultAt(StoreKey position) =>
+        new() { Key = position, ValueBytes = 0, CreateRevision = new(1), ModifyRevision = new(1), Version = 1 };
 }

@@ -3,16 +3,20 @@ using System.Text.Json;
 namespace OrleansStore.Indexes;
 
 /// <summary>Computes the encoded values of the entries that a document has in one index. Safe for concurrent use.</summary>
-internal sealed class IndexValues(IndexDefinition definition)
+/// <param name="definition">The index.</param>
+/// <param name="readsUnits">Whether a duration may have units, as in <c>30s</c>. That is so in the builds that began at feature level 10 or later.</param>
+internal sealed class IndexValues(IndexDefinition definition, bool readsUnits = false)
 {
     // One long value is appended again for each element of an array beside it.
     private const int MaxEncodedBytes = 4 * StoreLimits.MaxValueBytes;
 
     private static readonly string TooMany = $"It would have more than {IndexLimits.MaxEntries} entries, or {IndexLimits.MaxRows} with repeated values.";
 
-    private readonly IndexRows _rows = new(definition.Members);
+    private readonly IndexRows _rows = new(definition.Members, definition.HasExactCase);
 
     public IndexDefinition Definition => definition;
+
+    public bool ReadsUnits => readsUnits;
 
     /// <summary>Whether only one document may have these values. As in SQL, null is no value, so any number of documents may have it.</summary>
     public bool IsExclusive(ReadOnlySpan<byte> values) =>
@@ -33,7 +37,7 @@ internal sealed class IndexValues(IndexDefinition definition)
             {
                 if (encoded.Get(i, row[i]) is not { } value)
                 {
-                    refusal = $"{definition.Members[i]} must be of the kind {IndexJson.NameOf(definition.Members[i].Kind)}, or null.";
+                    refusal = $"{definition.Members[i]} must be of the kind {IndexJson.NameOf(definition.Members[i].Kind)}{ExampleOf(i)}, or null.";
                     return false;
                 }
 
@@ -60,7 +64,13 @@ internal sealed class IndexValues(IndexDefinition definition)
     }
 
     /// <summary>Encodes a value of one member. Returns null if it is of another kind.</summary>
-    public byte[]? TryEncode(int member, JsonElement value) => ValueCodec.TryEncode(value, definition.Members[member].Kind, IgnoresCase(member));
+    public byte[]? TryEncode(int member, JsonElement value)
+    {
+        var kind = definition.Members[member].Kind;
+        return kind == ValueKind.Duration && !readsUnits && DocumentJson.TryGetText(value) is { } text && TimeText.ParseDuration(text) is null
+            ? null
+            : ValueCodec.TryEncode(value, kind, IgnoresCase(member));
+    }
 
     public bool IgnoresCase(int member) => definition.IgnoresCase || definition.Members[member].IgnoresCase;
 
@@ -76,4 +86,7 @@ internal sealed class IndexValues(IndexDefinition definition)
 
         return false;
     }
+
+    // The replicas of release 0.9 must get the same text, so only later builds have an example.
+    private string ExampleOf(int member) => readsUnits && definition.Members[member].Kind == ValueKind.Duration ? ", such as 30s, 1h30m or 01:30:00" : "";
 }

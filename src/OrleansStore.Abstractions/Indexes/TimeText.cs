@@ -30,6 +30,25 @@ internal static partial class TimeText
             ? (long)ticks
             : null;
 
+    /// <summary>Reads whole numbers with units from days to milliseconds, such as <c>30s</c> or <c>1h30m</c>. Returns null for any other text.</summary>
+    public static long? ParseUnits(string text)
+    {
+        if (text.Length == 0 || Units().Match(text) is not { Success: true, Groups: var parts })
+        {
+            return null;
+        }
+
+        ReadOnlySpan<long> units =
+            [TimeSpan.TicksPerDay, TimeSpan.TicksPerHour, TimeSpan.TicksPerMinute, TimeSpan.TicksPerSecond, TimeSpan.TicksPerMillisecond];
+        Int128 ticks = 0;
+        for (var i = 0; i < units.Length; i++)
+        {
+            ticks += parts[i + 1].Success ? (Int128)long.Parse(parts[i + 1].ValueSpan, CultureInfo.InvariantCulture) * units[i] : 0;
+        }
+
+        return ticks <= long.MaxValue ? (long)ticks : null;
+    }
+
     private static long TicksOf(GroupCollection parts, int first) =>
         (((((NumberOf(parts[first]) * 60L) + NumberOf(parts[first + 1])) * 60) + NumberOf(parts[first + 2])) * TimeSpan.TicksPerSecond)
         + int.Parse(parts[first + 3].Value.PadRight(FractionDigits, '0').AsSpan(0, FractionDigits), CultureInfo.InvariantCulture);
@@ -42,4 +61,7 @@ internal static partial class TimeText
 
     [GeneratedRegex(@"\A(-?)(?:([0-9]{1,8})\.)?([01]?[0-9]|2[0-3]):([0-5]?[0-9])(?::([0-5]?[0-9])(?:\.([0-9]{1,7}))?)?\z")]
     private static partial Regex Duration();
+
+    [GeneratedRegex(@"\A(?:([0-9]{1,15})d)?(?:([0-9]{1,15})h)?(?:([0-9]{1,15})m)?(?:([0-9]{1,15})s)?(?:([0-9]{1,15})ms)?\z")]
+    private static partial Regex Units();
 }

@@ -34,6 +34,27 @@ internal static partial class ValueCodec
         ? Null
         : BodyOf(value, kind) is { } body ? EncodeText(body, ignoresCase && kind == ValueKind.Text) : null;
 
+    /// <summary>Encodes a text, number or boolean with a tag of its own for each, so that only values of one JSON type are equal. It is never stored.</summary>
+    public static byte[]? TryEncodeWithType(JsonElement value, bool ignoresCase)
+    {
+        var kind = KindOf(value);
+        var encoded = TryEncode(value, kind, ignoresCase);
+        if (encoded is [ValueTag, ..])
+        {
+            encoded[0] += (byte)(kind - ValueKind.Text);
+        }
+
+        return encoded;
+    }
+
+    /// <summary>Returns the kind that has the JSON type of a value.</summary>
+    public static ValueKind KindOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Number => ValueKind.Number,
+        JsonValueKind.True or JsonValueKind.False => ValueKind.Boolean,
+        _ => ValueKind.Text,
+    };
+
     public static byte[] EncodeText(string text, bool ignoresCase)
     {
         text = (ignoresCase ? CaseFolding.Fold(text) : text).Replace("\u0001", "\u0001\u0002", StringComparison.Ordinal)
@@ -66,7 +87,7 @@ internal static partial class ValueCodec
             ValueKind.Text => text,
             ValueKind.Number => TryEncodeNumber(text),
             ValueKind.Time => TryEncodeTicks(TimeText.ParseInstant(text)),
-            ValueKind.Duration => TryEncodeTicks(TimeText.ParseDuration(text)),
+            ValueKind.Duration => TryEncodeTicks(TimeText.ParseDuration(text) ?? TimeText.ParseUnits(text)),
             ValueKind.Guid when GuidText().IsMatch(text) => CaseFolding.Fold(text),
             _ => null,
         },

@@ -8,6 +8,8 @@ internal sealed class FieldReader(ReadOnlyMemory<byte> bytes)
 {
     private ReadOnlyMemory<byte> _rest = bytes;
 
+    public bool IsAtEnd => _rest.IsEmpty;
+
     public ulong Number()
     {
         var value = 0UL;

@@ -14,6 +14,9 @@ internal enum TicketKind : byte
 
     /// <summary>The same transaction gives the value to the rival, so it is refused unless the document lacks the value afterwards.</summary>
     Yielded = 3,
+
+    /// <summary>The rival has the value, and the claim lists the document too, so that a build can add its entry. It needs feature level 10.</summary>
+    Shared = 4,
 }
 
 /// <summary>A router's evidence about one value of one document. Tickets travel with a write, but are no part of its fingerprint.</summary>

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Text;
 using OrleansStore.Buckets.Binary;
+using OrleansStore.Indexes;
 using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Buckets.Indexes;
@@ -11,6 +13,8 @@ namespace OrleansStore.Buckets.Indexes;
 /// <param name="Hashes">The hashes of the bucket. Until its first split, a bucket has no other way to know which claims it holds.</param>
 internal sealed record CollectionCopy(ulong Version, int MinVersion, ImmutableArray<IndexBuild> Builds, HashRange Hashes)
 {
+    private static readonly byte[] VersionsMark = Encoding.UTF8.GetBytes($"{{\"name\":\"{DocumentVersion.IndexName}\"");
+
     public bool Exists => MinVersion > 0;
 
     public static CollectionCopy Of(CollectionState state, HashRange hashes) => new(
@@ -40,6 +44,9 @@ internal sealed record CollectionCopy(ulong Version, int MinVersion, ImmutableAr
 
         return false;
     }
+
+    /// <summary>Whether an encoded copy has <see cref="DocumentVersion.Index"/>. No other text in it can have the quotes of the mark.</summary>
+    public static bool HasVersions(ReadOnlySpan<byte> bytes) => bytes.IndexOf(VersionsMark) >= 0;
 
     public byte[] Encode() => new FieldWriter().List([.. Builds.Where(static build => build.IsStrict)], static (writer, build) => writer.Id(build.Id))
         .Number(Version).Count(MinVersion).List(Builds, IndexBuild.Write).Number(Hashes.Number).Number(Hashes.FoundingBits).Number(Hashes.Splits).ToArray();

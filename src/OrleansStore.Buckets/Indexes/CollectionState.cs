@@ -74,7 +74,8 @@ internal sealed record CollectionState(ulong Version, int MinVersion, ImmutableA
     /// <param name="name">The name of the collection.</param>
     /// <param name="schema">The schema; null if buckets have none to enforce.</param>
     /// <param name="now">The applied time. Versions follow it, so that they also rise across a restore into a new keyspace.</param>
-    public CollectionState Follow(ReadOnlyMemory<byte> name, CollectionSchema? schema, WallTime now)
+    /// <param name="readsUnits">Whether the feature level lets new builds read durations with units.</param>
+    public CollectionState Follow(ReadOnlyMemory<byte> name, CollectionSchema? schema, WallTime now, bool readsUnits)
     {
         if (schema is null ? !Exists : Exists && schema.HasClientFormat == HasClientFormat && schema.Encode().AsSpan().SequenceEqual(ToSchema().Encode()))
         {
@@ -82,7 +83,8 @@ internal sealed record CollectionState(ulong Version, int MinVersion, ImmutableA
         }
 
         var version = Math.Max(Version + 1, (ulong)now.UnixMilliseconds);
-        ImmutableArray<IndexBuild> current = [.. (schema?.Indexes ?? []).Select(index => BuildOf(name.Span, index, version, schema!.HasClientFormat))];
+        ImmutableArray<IndexBuild> current =
+            [.. (schema?.Indexes ?? []).Select(index => BuildOf(name.Span, index, version, schema!.HasClientFormat, readsUnits))];
         var ended = Builds.Where(build => build.Phase != IndexPhase.Dropped && !current.Contains(build))
             .Select(static build => build.IsDeclared ? build with { Phase = IndexPhase.Retiring, Problems = [] } : build);
         return this with
@@ -100,7 +102,7 @@ internal sealed record CollectionState(ulong Version, int MinVersion, ImmutableA
     public CollectionState Advance(Func<IndexBuild, IndexBuild?> change) =>
         this with { Version = Version + 1, Builds = [.. Builds.Select(change).OfType<IndexBuild>()], Progress = default };
 
-    private IndexBuild BuildOf(ReadOnlySpan<byte> name, IndexDefinition index, ulong version, bool isAdopted)
+    private IndexBuild BuildOf(ReadOnlySpan<byte> name, IndexDefinition index, ulong version, bool isAdopted, bool readsUnits)
     {
         var old = Builds.FirstOrDefault(build => build.IsDeclared && build.Name == index.Name);
         var definition = IndexBuild.Encode(index);
@@ -110,7 +112,8 @@ internal sealed record CollectionState(ulong Version, int MinVersion, ImmutableA
         }
 
         var id = BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(new FieldWriter().Bytes(name).Text(index.Name).Number(version).ToArray()));
-        return index.IsDropped ? new IndexBuild(0, new IndexValues(index), IndexPhase.Dropped) : new IndexBuild(id, new IndexValues(index), IndexPhase.Building)
+        var values = new IndexValues(index, readsUnits && index.Members.Any(static member => member.Kind == ValueKind.Duration));
+        return index.IsDropped ? new IndexBuild(0, values, IndexPhase.Dropped) : new IndexBuild(id, values, IndexPhase.Building)
         {
             IsReplacement = isAdopted
                 || (old is { Phase: IndexPhase.Ready } or { IsReplacement: true } && old.Values.Definition.Generation == index.Generation),

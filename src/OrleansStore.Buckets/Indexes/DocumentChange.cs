@@ -62,6 +62,24 @@ internal sealed class DocumentChange
     /// <summary>An estimate of the cost of applying the change, in bytes of entries. It decides where commands end, so it is a stored format.</summary>
     public long Work => Copy.Builds.IsEmpty ? 0 : WorkOf(Gained) + WorkOf(Lost) + (((_before?.Length ?? 0) + (_after?.Length ?? 0)) / ParsedBytesPerWork);
 
+    /// <summary>Returns why a write that has no <see cref="Refusal"/> is refused from feature level 10 on; null if it is valid.</summary>
+    public IndexRefusal? FindLaterRefusal()
+    {
+        if (!Copy.Exists || _after is not { } after)
+        {
+            return null;
+        }
+
+        if (DocumentJson.HasHalfSurrogate(after.Span))
+        {
+            return new IndexRefusal(Key, "", "It has a text with half of a surrogate pair. Cut texts only between whole characters.");
+        }
+
+        return _before is { } before && VersionOf(before) is > 1 and var stored && VersionOf(after) < stored
+            ? new IndexRefusal(Key, "", DocumentVersion.Lowered)
+            : null;
+    }
+
     /// <summary>Returns a change that lists only the lost entries that are exclusive, and so needs less memory. It cannot be applied.</summary>
     public DocumentChange WithExclusiveLosses()
     {
@@ -73,6 +91,12 @@ internal sealed class DocumentChange
     /// <summary>Whether the same arguments have produced this change.</summary>
     public bool IsOf(CollectionCopy copy, ReadOnlyMemory<byte>? before, ReadOnlyMemory<byte>? after) =>
         ReferenceEquals(copy, Copy) && AreEqual(before, _before) && AreEqual(after, _after);
+
+    private static int VersionOf(ReadOnlyMemory<byte> value)
+    {
+        using var document = DocumentVersion.MayBeStatedIn(value.Span) ? DocumentJson.TryParse(value) : null;
+        return document is null ? 1 : DocumentJson.VersionOf(document.RootElement);
+    }
 
     private static long WorkOf(List<BuildEntry> entries) => entries.Sum(static each => (long)EntryWork + each.Entry.Key.Bytes.Length);
 

@@ -12,7 +12,8 @@ namespace OrleansStore.Buckets.Indexes;
 internal sealed record IndexBuild(UInt128 Id, IndexValues Values, IndexPhase Phase)
 {
     // Names the encoding of values and keys. A later one needs only another build.
-    private const byte Codec = 1;
+    private const byte FirstCodec = 1;
+    private const byte UnitsCodec = 2;
 
     public string Name => Values.Definition.Name;
 
@@ -34,12 +35,12 @@ internal sealed record IndexBuild(UInt128 Id, IndexValues Values, IndexPhase Pha
     public static byte[] Encode(IndexDefinition definition) => IndexJson.Encode(writer => IndexJson.Write(writer, definition));
 
     /// <exception cref="CorruptionException">The bytes are no definition.</exception>
-    public static IndexValues Decode(ReadOnlyMemory<byte> definition)
+    public static IndexDefinition Decode(ReadOnlyMemory<byte> definition)
     {
         try
         {
             using var json = JsonDocument.Parse(definition);
-            return new IndexValues(IndexJson.ReadDefinition(json.RootElement));
+            return IndexJson.ReadDefinition(json.RootElement);
         }
         catch (Exception reason) when (reason is JsonException or StoreException or InvalidOperationException)
         {
@@ -47,12 +48,13 @@ internal sealed record IndexBuild(UInt128 Id, IndexValues Values, IndexPhase Pha
         }
     }
 
-    public static FieldWriter Write(FieldWriter writer, IndexBuild build) => writer.Number(Codec).Id(build.Id).Bytes(Encode(build.Values.Definition))
+    public static FieldWriter Write(FieldWriter writer, IndexBuild build) => writer.Number(build.Values.ReadsUnits ? UnitsCodec : FirstCodec)
+        .Id(build.Id).Bytes(Encode(build.Values.Definition))
         .Number((byte)build.Phase).Flag(build.IsReplacement).List(build.Problems, static (list, problem) => list.Text(problem.Id).Text(problem.Message));
 
-    public static IndexBuild Read(FieldReader reader) => reader.Byte() != Codec
+    public static IndexBuild Read(FieldReader reader) => reader.Byte() is var codec && codec is not (FirstCodec or UnitsCodec)
         ? throw new CorruptionException("An index has an encoding that this release does not know.")
-        : new IndexBuild(reader.Id(), Decode(reader.Bytes()), (IndexPhase)reader.Byte())
+        : new IndexBuild(reader.Id(), new(Decode(reader.Bytes()), codec == UnitsCodec), (IndexPhase)reader.Byte())
         {
             IsReplacement = reader.Flag(),
             Problems = reader.List(static list => new DocumentProblem(list.Text(), list.Text())),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Indexes;
 
@@ -22,7 +23,8 @@ internal sealed class IndexReader(ScanRequest request, IndexScan scan, IReadOnly
     public ScanPage Read()
     {
         var copy = IndexKeys.Of(IndexRecord.Copy, scan.Collection.Span);
-        if (!buckets.All(records => records.TryGet(copy, out var record) && CollectionCopy.Serves(record.Value, scan.Build)))
+        if (!buckets.All(records => records.TryGet(copy, out var record) && CollectionCopy.Serves(record.Value, scan.Build)
+            && !(scan.ExpectsNoVersions && CollectionCopy.HasVersions(record.Value.Span))))
         {
             return PageOf([], next: null) with { Status = ReadStatus.NotReached };
         }
@@ -125,24 +127,27 @@ internal sealed class IndexReader(ScanRequest request, IndexScan scan, IReadOnly
         var entry = new IndexEntry(scan.Collection, candidate.Key);
         var exists = candidate.Records.TryGet(scan.Kind == IndexScanKind.Unindexed ? candidate.Key : entry.Document, out var document);
         _examinedBytes += exists ? document.ValueBytes : 0;
+        var doubt = default((int Filter, FilterVerdict Verdict)?);
         var isShown = scan.Kind switch
         {
             IndexScanKind.Unindexed => LacksEntry(candidate, document),
             IndexScanKind.Stale => !exists || !IndexValues.Contains(scan.Index.Of(document.Value), entry.Values.Span),
-            _ => exists && Matches(entry, candidate.Skipped - _entries.Length, document),
+            _ => exists && Matches(entry, candidate.Skipped - _entries.Length, document, out doubt),
         };
         var position = new StoreKey(NamespaceId.Default, candidate.Position);
         return !isShown ? null
+            : doubt is var (filter, verdict) ? IndexScan.DoubtAt(position, filter, verdict)
             : scan.Kind == IndexScanKind.Documents && request.IncludeValues ? document.ToRecord() with { Key = position }
-            : new StoreRecord { Key = position, ValueBytes = 0, CreateRevision = new(1), ModifyRevision = new(1), Version = 1 };
+            : IndexScan.ResultAt(position);
     }
 
     private bool LacksEntry(Candidate candidate, PackedRecord document) =>
         CollectionName.IdOf(candidate.Key).Length is 0 or > IndexLimits.MaxIdBytes || scan.Index.Of(document.Value) is not [_, ..] all
         || all.Exists(values => !candidate.Records.TryGet(IndexEntry.Of(candidate.Key, scan.Build, values).Key, out _));
 
-    private bool Matches(IndexEntry entry, int fixedBytes, PackedRecord document)
+    private bool Matches(IndexEntry entry, int fixedBytes, PackedRecord document, out (int Filter, FilterVerdict Verdict)? doubt)
     {
+        doubt = null;
         if (!_maySkip)
         {
             return true;
@@ -151,9 +156,28 @@ internal sealed class IndexReader(ScanRequest request, IndexScan scan, IReadOnly
         using var json = DocumentJson.TryParse(document.Value);
 
         // A document with several entries in the ranges appears at the first of them.
-        return json is not null && scan.Filters.All(filter => filter.Accepts(json.RootElement))
+        return json is not null && Passes(json.RootElement, out doubt)
             && !(_hasArray && scan.Index.Of(json.RootElement, out _).Exists(values => scan.Ranges.Any(range =>
                 range.Contains(values) && request.Compare(values.AsSpan(range.Fixed.Length), entry.Values.Span[fixedBytes..]) < 0)));
+    }
+
+    /// <summary>Whether no filter rejects a document. The doubt names the first filter that cannot decide.</summary>
+    private bool Passes(JsonElement document, out (int Filter, FilterVerdict Verdict)? doubt)
+    {
+        doubt = null;
+        var isOlder = scan.ReaderVersion > 1 && DocumentJson.VersionOf(document) < scan.ReaderVersion;
+        for (var i = 0; i < scan.Filters.Length; i++)
+        {
+            var verdict = scan.Filters[i].Test(document, isOlder);
+            if (verdict == FilterVerdict.Rejected || (verdict != FilterVerdict.Accepted && !scan.ReportsDoubts))
+            {
+                return false;
+            }
+
+            doubt ??= verdict == FilterVerdict.Accepted ? null : (i, verdict);
+        }
+
+        return true;
     }
 
     private ScanPage PageOf(ImmutableArray<StoreRecord> records, ReadOnlyMemory<byte>? next) =>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace OrleansStore.Contract.Collections;
 
@@ -8,15 +9,18 @@ namespace OrleansStore.Contract.Collections;
 /// <param name="MinVersion">The lowest <c>$version</c> that a written document may have from now on. It never falls.</param>
 /// <param name="Rebuild">The name of an index to build again.</param>
 /// <param name="Drop">The name of an index to drop.</param>
+/// <param name="Versions">Whether to add the index <c>_versions</c>, which queries with a <c>version</c> need.</param>
 internal sealed record CollectionBody(
-    bool? Create = null, IReadOnlyList<IndexBody>? Indexes = null, int? MinVersion = null, string? Rebuild = null, string? Drop = null);
+    bool? Create = null, IReadOnlyList<IndexBody>? Indexes = null, int? MinVersion = null, string? Rebuild = null, string? Drop = null,
+    bool Versions = false);
 
 /// <summary>The definition of an index.</summary>
 /// <param name="Members">One to four members, in the order in which they sort.</param>
 /// <param name="Name">Up to 64 letters, digits, <c>-</c>, <c>.</c> and <c>_</c>. It may be omitted if the path names the index.</param>
 /// <param name="Unique">Whether two documents may not have the same values.</param>
 /// <param name="IgnoreCase">Whether texts that differ only in case are the same.</param>
-internal sealed record IndexBody(IReadOnlyList<MemberEntry> Members, string? Name = null, bool Unique = false, bool IgnoreCase = false);
+/// <param name="ExactCase">Whether names match only in their exact case. Otherwise one in another case counts if the exact one is absent.</param>
+internal sealed record IndexBody(IReadOnlyList<MemberEntry> Members, string? Name = null, bool Unique = false, bool IgnoreCase = false, bool ExactCase = false);
 
 /// <summary>An indexed member of documents.</summary>
 /// <param name="Path">The names from the document down to the value. <c>[]</c> stands for each element of an array.</param>
@@ -36,11 +40,13 @@ internal sealed record MemberEntry(
 /// <param name="IgnoreCase">Whether texts that differ only in case are the same.</param>
 /// <param name="Generation">How many builds were requested.</param>
 /// <param name="Problems">If it has failed and the caller may list the documents: up to 20 that do not fit.</param>
+/// <param name="ExactCase">Whether names match only in their exact case. Otherwise one in another case counts if the exact one is absent.</param>
 internal sealed record IndexAnswer(
-    string Name, string State, IReadOnlyList<MemberEntry> Members, bool Unique, bool IgnoreCase, int Generation, IReadOnlyList<DocumentProblemEntry> Problems);
+    string Name, string State, IReadOnlyList<MemberEntry> Members, bool Unique, bool IgnoreCase, int Generation, IReadOnlyList<DocumentProblemEntry> Problems,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] bool ExactCase = false);
 
 /// <summary>A document that does not agree with an index.</summary>
-/// <param name="Id">The part of its key after <c>NAME/@doc/</c>.</param>
+/// <param name="Id">Its id.</param>
 /// <param name="Message">Describes the problem. It contains no values.</param>
 internal sealed record DocumentProblemEntry(string Id, string Message);
 
@@ -74,4 +80,7 @@ internal sealed record DifferencesAnswer(IReadOnlyList<DocumentProblemEntry> Mis
 /// <param name="Index">The name of the index, if the reason concerns one.</param>
 /// <param name="Reason">For <c>invalid-document</c>: why it is invalid.</param>
 /// <param name="Holder">For <c>duplicate-value</c>: the key of the document that has the value, if the caller may read it.</param>
-internal sealed record RefusalEntry(StoreKey Key, string? Index = null, string? Reason = null, StoreKey? Holder = null);
+/// <param name="Id">The id of the document.</param>
+/// <param name="HolderId">The id of the holder.</param>
+internal sealed record RefusalEntry(
+    StoreKey Key, string? Index = null, string? Reason = null, StoreKey? Holder = null, string? Id = null, string? HolderId = null);

@@ -38,10 +38,11 @@ internal static class CollectionJson
     {
         var json = ParseRequest<CollectionBody>(body.IsEmpty ? "{}"u8 : body);
         IndexJson.RequireOnly(json, "A change of a collection", ChangeNames);
+        ImmutableArray<IndexDefinition> indexes = [.. IndexJson.ReadArray(json, "indexes").Select(static index => ReadIndex(index, name: null))];
         return new CollectionChange
         {
             Creates = !json.TryGetProperty("create", out _) || IndexJson.ReadFlag(json, "create"),
-            Declare = [.. IndexJson.ReadArray(json, "indexes").Select(static index => ReadIndex(index, name: null))],
+            Declare = IndexJson.ReadFlag(json, "versions") ? indexes.Add(DocumentVersion.Index) : indexes,
             MinVersion = json.TryGetProperty("minVersion", out _) ? IndexJson.ReadNumber(json, "minVersion") : 0,
             Rebuild = ReadOptionalText(json, "rebuild"),
             Drop = ReadOptionalText(json, "drop"),
@@ -76,14 +77,18 @@ internal static class CollectionJson
         var index = info.Definition;
         var members = index.Members.Select(static each =>
             new MemberEntry(each.Path, IndexJson.NameOf(each.Kind), each.Default, each.IsRequired, each.IgnoresCase, each.Levels == 1 ? null : each.Levels));
-        return new(index.Name, NameOf(info.Phase), [.. members], index.IsUnique, index.IgnoresCase, index.Generation, ToEntries(info.Problems));
+        return new(
+            index.Name, NameOf(info.Phase), [.. members], index.IsUnique, index.IgnoresCase, index.Generation, ToEntries(info.Problems), index.HasExactCase);
     }
 
     public static DifferencesAnswer ToAnswer(IndexDifferences page) => new(ToEntries(page.Missing), ToEntries(page.Stale), page.Cursor);
 
     public static RefusalEntry? ToEntry(IndexRefusal? refusal) => refusal is null
         ? null
-        : new(refusal.Document, refusal.Index is "" ? null : refusal.Index, refusal.Reason is "" ? null : refusal.Reason, refusal.Holder);
+        : new(
+            refusal.Document, refusal.Index is "" ? null : refusal.Index, refusal.Reason is "" ? null : refusal.Reason, refusal.Holder,
+            CollectionName.OfDocument(refusal.Document).IsEmpty ? null : DocumentIds.Of(refusal.Document),
+            refusal.Holder is { } holder ? DocumentIds.Of(holder) : null);
 
     public static IndexRefusal? ToRefusal(RefusalEntry? entry) => entry is null ? null : new(entry.Key, entry.Index ?? "", entry.Reason ?? "", entry.Holder);
 
@@ -132,7 +137,7 @@ internal static class CollectionJson
             Levels = each.Levels ?? 1,
             IgnoresCase = each.IgnoreCase,
         });
-        var index = new IndexDefinition(answer.Name, [.. members], answer.Unique, answer.IgnoreCase);
+        var index = new IndexDefinition(answer.Name, [.. members], answer.Unique, answer.IgnoreCase) { HasExactCase = answer.ExactCase };
         return new(index with { Generation = answer.Generation, IsDropped = phase == IndexPhase.Dropped }, phase, ToProblems(answer.Problems));
     }
 

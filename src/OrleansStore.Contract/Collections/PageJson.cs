@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Contract.Collections;
@@ -23,10 +21,9 @@ internal static class PageJson
     public static void WriteDocument(Utf8JsonWriter writer, StoreRecord record)
     {
         var key = record.Key.Bytes.Span;
-        var id = CollectionName.IdOf(record.Key).Span;
         Span<byte> encoded = stackalloc byte[3 * key.Length];
         writer.WriteStartObject();
-        writer.WriteString("id"u8, Utf8.IsValid(id) ? id : Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(id)));
+        writer.WriteString("id"u8, DocumentIds.Of(record.Key));
         writer.WriteString("key"u8, encoded[..PercentEncoding.Encode(key, encoded)]);
         writer.WriteNumber("revision"u8, record.ModifyRevision.Value);
         TransactionWriter.WriteIfAny(writer, "expires"u8, record.ExpiresAt?.ToString());

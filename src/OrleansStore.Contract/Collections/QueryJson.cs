@@ -29,6 +29,12 @@ internal static class QueryJson
         IndexJson.WriteFlag(writer, "descending", query.IsDescending);
         IndexJson.WriteFlag(writer, "count", query.Counts);
         IndexJson.WriteFlag(writer, "guard", query.IsGuarded);
+        if (query.Version is { } version)
+        {
+            writer.WriteNumber("version"u8, version.Number);
+            writer.WriteNumber("compatibleWith"u8, version.CompatibleWith);
+        }
+
         writer.WriteEndObject();
     });
 
@@ -50,6 +56,7 @@ internal static class QueryJson
             Cursor = CollectionJson.ReadOptionalText(json, "cursor"),
             Counts = IndexJson.ReadFlag(json, "count"),
             IsGuarded = IndexJson.ReadFlag(json, "guard"),
+            Version = ReadVersion(json),
         };
     }
 
@@ -58,39 +65,27 @@ internal static class QueryJson
     public static DocumentFilter ReadFilter(JsonElement json)
     {
         IndexJson.RequireOnly(json, "A filter", FilterNames);
-        var condition = ReadBounds(json) with
+        var condition = ReadBounds(json) with { AnyOf = ReadValues(json, "equal", "anyOf") };
+        var kind = CollectionJson.ReadOptionalText(json, "kind");
+        var member = new IndexMember(IndexJson.ReadPath(json), kind is null ? InferKind(condition) : IndexJson.ParseKind(kind))
         {
-            AnyOf = (ReadValue(json, "equal"), json.TryGetProperty("anyOf"u8, out _)) switch
-            {
-                (null, false) => default,
-                (null, true) => ReadAnyOf(json),
-                ({ } value, false) => ImmutableArray.Create(value),
-                _ => throw IndexJson.Invalid("A filter has either 'equal' or 'anyOf', not both."),
-            },
-        };
-        var kind = CollectionJson.ReadOptionalText(json, "kind") is { } name ? IndexJson.ParseKind(name) : InferKind(condition);
-        var member = new IndexMember(IndexJson.ReadPath(json), kind)
-        {
+            IsRequired = IndexJson.ReadFlag(json, "required"),
             Default = ReadValue(json, "default") is { ValueKind: not JsonValueKind.Null } fallback ? fallback : null,
             Levels = IndexJson.ReadNumber(json, "levels"),
             IgnoresCase = IndexJson.ReadFlag(json, "ignoreCase"),
         };
         IndexJson.Validate(member);
         return condition != Unbounded
-            ? new DocumentFilter(member, condition)
-            : throw IndexJson.Invalid("A filter has no condition. Add equal, anyOf, greaterThan, atLeast, lessThan, atMost or startsWith.");
+            ? new DocumentFilter(member, condition) { IsUntyped = kind is null }
+            : throw IndexJson.Invalid("A filter has no condition. Add equal, anyOf, notEqual, noneOf, greaterThan, atLeast, lessThan, atMost or startsWith.");
     }
 
     private static ValueKind InferKind(ValueCondition condition)
     {
         JsonElement?[] bounds = [condition.GreaterThan, condition.AtLeast, condition.LessThan, condition.AtMost];
-        var values = bounds.OfType<JsonElement>().Concat(condition.AnyOf.IsDefault ? [] : condition.AnyOf);
-        return values.FirstOrDefault(static value => value.ValueKind != JsonValueKind.Null).ValueKind switch
-        {
-            JsonValueKind.Number => ValueKind.Number,
-            JsonValueKind.True or JsonValueKind.False => ValueKind.Boolean,
-            _ => ValueKind.Text,
-        };
+        var values = bounds.OfType<JsonElement>().Concat(condition.AnyOf.IsDefault ? [] : condition.AnyOf)
+            .Concat(condition.NoneOf.IsDefault ? [] : condition.NoneOf);
+        return ValueCodec.KindOf(values.FirstOrDefault(static value => value.ValueKind != JsonValueKind.Null));
     }
 
     private static int ReadLimit(JsonElement json) =>
@@ -106,14 +101,37 @@ internal static class QueryJson
         }
 
         IndexJson.RequireOnly(json, "An element of 'equal' that is not a value", "anyOf");
-        return json.TryGetProperty("anyOf"u8, out _) ? ReadAnyOf(json) : throw IndexJson.Invalid("An object in 'equal' must have 'anyOf'.");
+        return json.TryGetProperty("anyOf"u8, out _) ? ReadList(json, "anyOf") : throw IndexJson.Invalid("An object in 'equal' must have 'anyOf'.");
     }
 
-    private static ImmutableArray<JsonElement> ReadAnyOf(JsonElement parent) =>
-        [.. IndexJson.ReadArray(parent, "anyOf").Select(static value => CheckValue(value, "anyOf"))];
+    private static DocumentVersion? ReadVersion(JsonElement query)
+    {
+        var statesOldest = query.TryGetProperty("compatibleWith"u8, out _);
+        if (!query.TryGetProperty("version"u8, out _))
+        {
+            return statesOldest ? throw IndexJson.Invalid("'compatibleWith' needs 'version'.") : null;
+        }
+
+        var number = IndexJson.ReadNumber(query, "version");
+        return new DocumentVersion(number, statesOldest ? IndexJson.ReadNumber(query, "compatibleWith") : number);
+    }
+
+    /// <summary>Reads a list that may also be given as one value. The result is the default value if there is neither.</summary>
+    private static ImmutableArray<JsonElement> ReadValues(JsonElement parent, string single, string list) =>
+        (ReadValue(parent, single), parent.TryGetProperty(list, out _)) switch
+        {
+            (null, false) => default,
+            (null, true) => ReadList(parent, list),
+            ({ } value, false) => ImmutableArray.Create(value),
+            _ => throw IndexJson.Invalid($"Give either '{single}' or '{list}', not both."),
+        };
+
+    private static ImmutableArray<JsonElement> ReadList(JsonElement parent, string name) =>
+        [.. IndexJson.ReadArray(parent, name).Select(value => CheckValue(value, name))];
 
     private static ValueCondition ReadBounds(JsonElement parent) => new()
     {
+        NoneOf = ReadValues(parent, "notEqual", "noneOf"),
         GreaterThan = ReadValue(parent, "greaterThan"),
         AtLeast = ReadValue(parent, "atLeast"),
         LessThan = ReadValue(parent, "lessThan"),
@@ -148,11 +166,11 @@ internal static class QueryJson
         }
 
         writer.WriteStartArray("where"u8);
-        foreach (var (member, condition) in filters)
+        foreach (var filter in filters)
         {
             writer.WriteStartObject();
-            IndexJson.WriteProperties(writer, member with { IsRequired = false });
-            WriteCondition(writer, condition);
+            IndexJson.WriteProperties(writer, filter.Member, omitsKind: filter.IsUntyped);
+            WriteCondition(writer, filter.Condition);
             writer.WriteEndObject();
         }
 
@@ -161,22 +179,29 @@ internal static class QueryJson
 
     private static void WriteCondition(Utf8JsonWriter writer, ValueCondition condition)
     {
-        if (!condition.AnyOf.IsDefault)
-        {
-            writer.WriteStartArray("anyOf"u8);
-            foreach (var value in condition.AnyOf)
-            {
-                WriteValue(writer, value);
-            }
-
-            writer.WriteEndArray();
-        }
-
+        WriteList(writer, "anyOf"u8, condition.AnyOf);
+        WriteList(writer, "noneOf"u8, condition.NoneOf);
         WriteBound(writer, "greaterThan"u8, condition.GreaterThan);
         WriteBound(writer, "atLeast"u8, condition.AtLeast);
         WriteBound(writer, "lessThan"u8, condition.LessThan);
         WriteBound(writer, "atMost"u8, condition.AtMost);
         TransactionWriter.WriteIfAny(writer, "startsWith"u8, condition.StartsWith);
+    }
+
+    private static void WriteList(Utf8JsonWriter writer, ReadOnlySpan<byte> name, ImmutableArray<JsonElement> values)
+    {
+        if (values.IsDefault)
+        {
+            return;
+        }
+
+        writer.WriteStartArray(name);
+        foreach (var value in values)
+        {
+            WriteValue(writer, value);
+        }
+
+        writer.WriteEndArray();
     }
 
     private static void WriteBound(Utf8JsonWriter writer, ReadOnlySpan<byte> name, JsonElement? bound)

@@ -4,16 +4,16 @@ using OrleansStore.Indexes;
 
 namespace OrleansStore.Grains.Abstractions.Requests;
 
-/// <summary>An <see cref="IndexQuery"/> of a collection. Each value is a JSON text.</summary>
+/// <summary>A query of a collection, with the JSON body that HTTP carries.</summary>
+[GenerateSerializer, Immutable, Alias("orleansstore.query-documents")]
+internal sealed record QueryDocuments(string Name, byte[] Body, ReadTerms Terms) : RouterRequest<IndexPageMessage>;
+
+/// <summary>The query that a client of release 0.9 sends. Each value is a JSON text.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.query-index")]
 internal sealed record QueryIndex(
     string Name, string Index, string[][] Equal, ConditionMessage? Range, FilterMessage[] Where, bool IsDescending, int Limit, string? Cursor, bool Counts,
     bool IsGuarded) : RouterRequest<IndexPageMessage>
 {
-    public static QueryIndex Of(string name, IndexQuery query) => new(
-        name, query.Index, [.. query.Equal.Select(ConditionMessage.Encode)], query.Range is { } range ? ConditionMessage.Of(range) : null,
-        [.. query.Where.Select(FilterMessage.Of)], query.IsDescending, query.Limit, query.Cursor, query.Counts, query.IsGuarded);
-
     public IndexQuery ToQuery() => new(Index)
     {
         Equal = [.. Equal.Select(ConditionMessage.Decode)],
@@ -31,12 +31,6 @@ internal sealed record QueryIndex(
 [GenerateSerializer, Immutable, Alias("orleansstore.value-condition")]
 internal sealed record ConditionMessage(string[]? AnyOf, string? GreaterThan, string? AtLeast, string? LessThan, string? AtMost, string? StartsWith)
 {
-    public static ConditionMessage Of(ValueCondition condition) => new(
-        condition.AnyOf.IsDefault ? null : Encode(condition.AnyOf), condition.GreaterThan?.GetRawText(), condition.AtLeast?.GetRawText(),
-        condition.LessThan?.GetRawText(), condition.AtMost?.GetRawText(), condition.StartsWith);
-
-    public static string[] Encode(ImmutableArray<JsonElement> values) => [.. values.Select(static value => value.GetRawText())];
-
     public static ImmutableArray<JsonElement> Decode(string[] values) => [.. values.Select(static value => Parse(value) ?? default)];
 
     public static JsonElement? Parse(string? json)
@@ -60,10 +54,6 @@ internal sealed record ConditionMessage(string[]? AnyOf, string? GreaterThan, st
 [GenerateSerializer, Immutable, Alias("orleansstore.document-filter")]
 internal sealed record FilterMessage(string[] Path, string Kind, string? Default, int Levels, bool IgnoresCase, ConditionMessage Condition)
 {
-    public static FilterMessage Of(DocumentFilter filter) => new(
-        [.. filter.Member.Path], IndexJson.NameOf(filter.Member.Kind), filter.Member.Default?.GetRawText(), filter.Member.Levels, filter.Member.IgnoresCase,
-        ConditionMessage.Of(filter.Condition));
-
     public DocumentFilter ToFilter() => new(
         new([.. Path], IndexJson.ParseKind(Kind)) { Default = ConditionMessage.Parse(Default), Levels = Levels, IgnoresCase = IgnoresCase },
         Condition.ToCondition());

@@ -184,7 +184,7 @@ internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCred
             ListLeases list => await ListAsync(
                 new ListLeasesRequest(list.Position, ScanRequest.MaxLimit), static lease => new LeaseSummary(lease.Id.Value, lease.TimeToLive)),
             CallQueue queue => await QueueMessageCall.AnswerAsync(queue, timeout, left => EnterAsync("queue", left)),
-            _ => await new CollectionCall(operation => EnterAsync(operation, timeout), engine.CallMemory).TranslateAsync(envelope)
+            _ => await new CollectionCall(EnterOnTermsAsync, engine.CallMemory).TranslateAsync(envelope)
                 ?? await new FileCall(EnterOnTermsAsync, engine.CallMemory).TranslateAsync(envelope)
                 ?? throw new ArgumentException($"This silo does not support the request {envelope?.GetType().Name}.", nameof(envelope)),
         };

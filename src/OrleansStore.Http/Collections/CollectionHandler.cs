@@ -62,7 +62,7 @@ internal static class CollectionHandler
         var change = changeOf(index);
         var info = (await ExecuteAsync(exchange, change, prefersNearby: false)).Require(index);
 
-        // A program's declaration of a dropped index is ignored, but this caller has asked for nothing else.
+        // A program's declaration of a dropped index that is not unique is ignored, but this caller has asked for nothing else.
         await (info.Phase == IndexPhase.Dropped && change.Creates
             ? throw CollectionSchema.NotReady(name, index, info.Phase)
             : Reply.JsonAsync(exchange, CollectionJson.ToAnswer(info)));

@@ -32,8 +32,8 @@ internal static class CollectionRoutes
             .With(Name, Nearby).Body(typeof(CollectionBody), isRequired: false).Returns<CollectionAnswer>()
             .Fails(PreconditionFailed, IndexNotReady, QuotaExceeded, OutcomeUnknown);
         api.Post(Collection + CollectionPaths.QuerySuffix, "queryIndex", QueryHandler.HandleAsync, "Finds or counts documents through an index.")
-            .WithDescription("A query sees all acknowledged writes, but over several buckets it is not a snapshot.")
-            .With(Name).Body(typeof(QueryBody)).Returns<QueryAnswer>().Fails(IndexNotReady);
+            .WithDescription("By default a query sees all acknowledged writes, but over several buckets it is not a snapshot.")
+            .With([Name, .. ReadLevels, PositionHeader]).Body(typeof(QueryBody)).Returns<QueryAnswer>().Fails(IndexNotReady, PreconditionFailed);
         api.Get(Index, "getIndex", CollectionHandler.ReadIndexAsync, "Shows an index and its state.")
             .With(Name, IndexName).Returns<IndexAnswer>().Fails(PreconditionFailed, IndexNotReady);
         api.Put(Index, "putIndex", CollectionHandler.DeclareAsync, "Creates an index, and its collection if necessary.")

@@ -55,6 +55,8 @@ internal static class ApiParameters
         new(HeaderNames.AppliedIndex, "For a read that is not linearizable: the log index that the replica had applied.", ResponseHeader, Integer),
     ];
 
+    public static readonly ApiParameter[] ReadLevels = [.. ReadOptions.Where(static option => option.In == Query && option.Name != "revision")];
+
     public static readonly ApiParameter[] Preconditions =
     [
         new("If-Match", "`*` or a list of entity tags (RFC 9110). Weak tags never match. On a write, `\"0\"` requires that there is no record.", Header)

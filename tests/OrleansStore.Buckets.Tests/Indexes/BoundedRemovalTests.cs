@@ -138,7 +138,8 @@ public sealed class BoundedRemovalTests
             new IndexDefinition($"i{number}", [new IndexMember(["links", IndexMember.Elements], ValueKind.Text)], IsUnique: false, IgnoresCase: false))]);
         var name = "pages"u8.ToArray();
         state.Apply(new RaiseFeatureLevelCommand(Make.At(0), level));
-        state.Write(0, new IndexStep.Install(name, CollectionCopy.Of(CollectionState.None.Follow(name, schema, Make.At(0)), default)).ToTransaction());
+        var collection = CollectionState.None.Follow(name, schema, Make.At(0), readsUnits: false);
+        state.Write(0, new IndexStep.Install(name, CollectionCopy.Of(collection, default)).ToTransaction());
         state.Write(0, Transaction.Of(Operation.Grant(Lease, TimeSpan.FromHours(1))));
         for (var i = 0; i < Documents; i++)
         {

@@ -19,7 +19,7 @@ public sealed class TicketTests
     public TicketTests()
     {
         var email = new IndexDefinition("email", [new IndexMember(["email"], ValueKind.Text)], IsUnique: true, IgnoresCase: false);
-        var state = CollectionState.None.Follow(Name, new CollectionSchema([email]), Make.At(0));
+        var state = CollectionState.None.Follow(Name, new CollectionSchema([email]), Make.At(0), readsUnits: true);
         _state.Apply(new RaiseFeatureLevelCommand(Make.At(0), FeatureLevels.Supported));
         _state.Write(0, new IndexStep.Install(Name, CollectionCopy.Of(state, new HashRange(0, 10, 0))).ToTransaction());
         _need = Assert.Single(NeededClaims.Of(_state.Write(0, Put, Make.WithKey("put"))).Claimants);

@@ -1,3 +1,5 @@
+using System.Text;
+using OrleansStore.Buckets.Indexes;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Indexes;
@@ -13,6 +15,8 @@ namespace OrleansStore.Embedded.Tests.Indexes;
 [Trait("Category", "Simulation")]
 public sealed class IndexUpkeepTests
 {
+    private static RequestContext Own => new(TimeSpan.FromSeconds(10), InternalPrincipal.Store);
+
     [Theory]
     [InlineData(1, "prefix")]
     [InlineData(4, "prefix")]
@@ -111,6 +115,94 @@ public sealed class IndexUpkeepTests
         Assert.Null(AwaitSettled(store, People.Schema).Stall);
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(4, 2)]
+    [InlineData(1, 50)]
+    [InlineData(4, 50)]
+    public void FailedIndex_KeepsAValueTaken_AfterItsFirstHolderIsDeleted(int buckets, int holders)
+    {
+        using var store = new VirtualCluster(new() { BucketCount = buckets });
+        Fill(store, holders, static put => People.Put(DocumentIds.Of(put.Key), "same"));
+        Assert.Equal(IndexPhase.Failed, AwaitSettled(store, People.Schema).Indexes[0].Phase);
+        Assert.InRange(Count(store, "e") - holders, 2, IndexLimits.MaxHolders + buckets);
+
+        foreach (var holder in Enumerable.Range(0, Math.Min(holders, IndexLimits.MaxHolders) - 1))
+        {
+            Assert.Equal(WriteStatus.Applied, Commit(store, 1, "default", Transaction.Of(Operation.Delete(People.Put($"p{holder}", "").Key))).Status);
+            Assert.Equal(WriteStatus.DuplicateValue, Commit(store, 2, "default", Transaction.Of(People.Put("new", "same"))).Status);
+        }
+    }
+
+    [Fact]
+    public void Verification_FindsAClaimThatLacksItsHolder()
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 1 });
+        AwaitSettled(store, People.Schema);
+        Fill(store, 3);
+        Assert.Empty(Verify());
+
+        var name = CollectionName.Encode(People.Name);
+        var state = store.Run(1, () => store[1].Store.ReadAsync(IndexKeys.Of(IndexRecord.State, name), ReadConsistency.Linearizable, Own, default).AsTask());
+        var (build, put) = (CollectionState.Decode(state.Result.Record!.Value).Builds[0], People.Put("p1", "mail1"));
+        var holder = new Claimant(IndexEntry.Of(put.Key, build.Id, build.Values.Of(put.Value)[0]), new WallTime(WallTime.MaxUnixMilliseconds));
+        store.Run(1, () => store[1].Store.WriteAsync(new IndexStep.Claim([], [holder], []).ToTransaction(), default, Own, default).AsTask());
+
+        Assert.Equal(["p1"], Verify());
+
+        List<string> Verify()
+        {
+            List<string> ids = [];
+            string? cursor = null;
+            do
+            {
+                (var missing, var stale, cursor) = store.Execute(2, new VerifyIndexRequest(People.Name, "email", cursor));
+                ids.AddRange(missing.Concat(stale).Select(static problem => problem.Id));
+            }
+            while (cursor is not null);
+            return ids;
+        }
+    }
+
+    [Theory]
+    [InlineData("email", "mail7", 1)]
+    [InlineData("team", "red", 20)]
+    public void EventualQuery_Answers_WithTwoDatacentersDown(string index, string value, int count)
+    {
+        using var store = new VirtualCluster(new() { BucketCount = 4 });
+        AwaitSettled(store, People.Schema with { Declare = People.Schema.Declare.Add(DocumentVersion.Index) });
+        Fill(store, 20);
+        store.World.RunFor(TimeSpan.FromSeconds(2));
+        store.Kill(1);
+        store.Kill(2);
+        store.World.RunFor(TimeSpan.FromSeconds(10));
+
+        var query = People.With(index, value) with { Version = new(1, 1) };
+
+        Assert.Equal(count, store.Execute(3, new QueryIndexRequest(People.Name, query) { Consistency = ReadConsistency.Eventual }).Documents.Length);
+        Assert.True(Assert.Throws<StoreException>(() => Query(store, query)).IsTransient);
+    }
+
+    [Fact]
+    public void BeforeTheUpgradeIsFinalized_ReplicasKeepTheRulesOfLevel9()
+    {
+        using var store = new VirtualCluster(new() { Program = ProgramRelease.Oldest });
+        var length = new IndexDefinition("length", [new(["length"], ValueKind.Duration)], IsUnique: false, IgnoresCase: false);
+        AwaitSettled(store, new() { Creates = true, Declare = [length] });
+        var excluding = new IndexQuery("length") { Range = new() { NoneOf = [] } };
+
+        Assert.Equal(
+            [WriteStatus.Applied, WriteStatus.Applied, WriteStatus.InvalidDocument],
+            [Put("""{"$version":2}"""), Put("""{"note":"\ud83d"}"""), Put("""{"length":"30s"}""")]);
+        Assert.Equal(ErrorCode.NotUpgraded, Assert.Throws<StoreException>(() => Query(store, excluding)).Code);
+        Assert.Equal(
+            ErrorCode.NotUpgraded,
+            Assert.Throws<StoreException>(() => Declare(store, 1, new() { Declare = [length with { Name = "exact", HasExactCase = true }] })).Code);
+
+        WriteStatus Put(string json) =>
+            Commit(store, 1, "default", Transaction.Of(Operation.Put(StoreKey.FromText(People.Prefix + "1"), Encoding.UTF8.GetBytes(json)))).Status;
+    }
+
     private static CollectionStatus Declare(VirtualCluster store, int through, CollectionChange change) =>
         store.Execute(through, new CollectionRequest(People.Name, change));
 
@@ -136,6 +228,6 @@ public sealed class IndexUpkeepTests
     /// <summary>Counts the records of one kind in the namespace of indexes.</summary>
     private static long Count(VirtualCluster store, string kind) => store.Run(1, async () => (await store[1].Store.ExecuteAsync(
         new ScanPageRequest(new ScanRequest(NamespaceId.Indexes, StoreKey.FromText(kind).Bytes).ToCount()),
-        new RequestContext(TimeSpan.FromSeconds(10), InternalPrincipal.Store),
+        Own,
         CancellationToken.None)).Totals!.Value.Count);
 }

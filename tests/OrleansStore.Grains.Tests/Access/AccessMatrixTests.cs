@@ -42,6 +42,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["CallQueue"] = Readers,
         ["ListCollections"] = Readers,
         ["QueryIndex"] = Readers,
+        ["QueryDocuments"] = Readers,
         ["VerifyIndex"] = Readers,
         ["WatchAsync"] = Readers,
         ["WriteAsync"] = Owners,

@@ -29,7 +29,9 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         (byte)0, VersioningMessage.Of(new() { State = VersioningState.Suspended }),
         new SiloIntroduction(0, "not a name", "not a name", "nowhere"), default(GatheredRequests),
         new DeleteFile("a/k", NoTerms), new ReadFile("a/k", Offset: null, Version: null, new ReadTerms()),
-        ChangeCollection.Of("a/k", new(), prefersNearby: false), QueryIndex.Of("a/k", new("index")), new ListCollections("a/k", Start: null, Limit: 1),
+        ChangeCollection.Of("a/k", new(), prefersNearby: false),
+        new QueryIndex("a/k", "index", Equal: [], Range: null, Where: [], IsDescending: false, Limit: 1, Cursor: null, Counts: false, IsGuarded: false),
+        new QueryDocuments("a/k", """{"index":"index"}"""u8.ToArray(), new ReadTerms()), new ListCollections("a/k", Start: null, Limit: 1),
         new VerifyIndex("a/k", "index", Cursor: null), new CallQueue((int)QueueAction.Count, "a/k", Schedule: "", Body: [], "id"), new[] { Key },
         Array.Empty<byte[]>(),
     ];

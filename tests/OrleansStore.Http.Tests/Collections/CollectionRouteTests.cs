@@ -31,7 +31,7 @@ public sealed class CollectionRouteTests(HostFixture fixture) : IClassFixture<Ho
         { """{"index":"team","where":[{"path":["Age"]}]}""", "no condition" },
         { """{"index":"team","where":[{"path":[],"equal":1}]}""", "path" },
         { """{"index":"team","where":[{"path":["Age"],"equal":1,"anyOf":[2]}]}""", "not both" },
-        { """{"index":"team","where":[{"path":["Age"],"anyOf":[1,true]}]}""", "Age" },
+        { """{"index":"team","where":[{"path":["Age"],"kind":"number","anyOf":[1,true]}]}""", "Age" },
         { $$"""{"index":"team","equal":[{"anyOf":[{{string.Join(',', Enumerable.Range(0, 33).Select(static i => $"\"{i}\""))}}]}]}""", "32" },
         { $$"""{"index":"team","where":[{{string.Join(',', Enumerable.Repeat("""{"path":["Age"],"equal":1}""", 9))}}]}""", "8" },
         { $$"""{"index":"team","startsWith":"{{new string('a', 500)}}"}""", "bytes" },

@@ -56,7 +56,9 @@ public sealed class DocumentWriteTests(HostFixture fixture) : IClassFixture<Host
         var refused = (await retrying.RecordAsync("PUT", "2", User("A"))).AssertProblem(409, "duplicate-value");
         Ok(await users.RecordAsync("DELETE", "1"));
 
-        Assert.Equal($$"""{"key":"{{users.KeyOf("2")}}","index":"email","holder":"{{users.KeyOf("1")}}"}""", refused.Json["refusal"]!.ToJsonString());
+        Assert.Equal(
+            $$"""{"key":"{{users.KeyOf("2")}}","index":"email","holder":"{{users.KeyOf("1")}}","id":"2","holderId":"1"}""",
+            refused.Json["refusal"]!.ToJsonString());
         (await retrying.RecordAsync("PUT", "2", User("A"))).AssertProblem(409, "duplicate-value");
         var outcome = await users.PostAsync("outcomes", $$"""{"key":"{{users.KeyOf("2")}}","requestId":"second-{{name}}"}""");
         Assert.Equal(("rejected", "duplicate-value"), (outcome.Member("outcome"), outcome.Code));

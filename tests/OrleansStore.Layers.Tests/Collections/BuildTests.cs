@@ -81,16 +81,22 @@ public sealed class BuildTests(LayerStore fixture) : IClassFixture<LayerStore>
     }
 
     [Fact]
-    public async Task DroppedIndex_IsNotEnforced_AndDoesNotComeBack()
+    public async Task DroppedIndex_DoesNotComeBack_AndStopsOnlyAProgramThatNeedsItsUniqueness()
     {
         var users = await _store.OpenUsersAsync();
+        var dropper = await _store.OpenUsersAsync();
         await users.PutAsync("1", new User("a@x"));
 
-        await (await _store.OpenCollectionAsync<User>("users")).DropIndexAsync("email");
+        await dropper.DropIndexAsync("team");
+        await Assert.ThrowsAsync<IndexNotReadyException>(() => users.By("team").IdsAsync());
+        await (await _store.OpenUsersAsync()).PutAsync("2", new User("b@x"));
+        await dropper.DropIndexAsync("email");
 
-        await Assert.ThrowsAsync<IndexNotReadyException>(() => users.By("email").IdsAsync());
-        await (await _store.OpenUsersAsync()).PutAsync("2", new User("a@x"));
-        Assert.Equal(IndexState.Dropped, (await users.GetIndexesAsync())[0].State);
+        await Assert.ThrowsAsync<InvalidOperationException>(async () => await users.PutAsync("3", new User("a@x")));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => _store.OpenUsersAsync());
+        await dropper.PutAsync("4", new User("a@x"));
+        Assert.Equal([IndexState.Dropped, IndexState.Dropped, IndexState.Ready], (await users.GetIndexesAsync()).Select(index => index.State));
+        Assert.Equal("1 2 4", (await users.PageAsync(10)).Ids());
     }
 
     [Fact]

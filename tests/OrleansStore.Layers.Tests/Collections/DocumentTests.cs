@@ -129,9 +129,9 @@ public sealed partial class DocumentTests(LayerStore fixture) : IClassFixture<La
         await RefusedAsync("32 alternatives", () => users.By("team").AnyOf(Enumerable.Range(0, 33).Select(i => $"{i}")).CountAsync().AsTask());
         await RefusedAsync("no condition", () => users.By("team").Where(user => user.Score, atLeast: null).CountAsync().AsTask());
         await RefusedAsync("200", () => users.PutAsync("1", new User("a", Tags: [.. Enumerable.Range(0, 201).Select(i => $"{i}")])).AsTask());
-        await RefusedAsync("1 to 256", () => users.DeleteManyAsync(["1", new string('{', 86)]).AsTask());
+        await RefusedAsync("1 to 256", () => users.DeleteManyAsync(["1", new string('a', 257)]).AsTask());
         await RefusedAsync("1 to 256", () => users.PutAsync(new string('{', 86), new User("c")).AsTask());
-        await RefusedAsync("translate", () => users.PutAsync("\uD800", new User("c")).AsTask());
+        await RefusedAsync("whole characters", () => users.PutAsync("\uD800", new User("c")).AsTask());
         await RefusedAsync("not a JSON object", () => raw.PutAsync("3", "text").AsTask());
         await RefusedAsync("Score", () => raw.PutAsync("3", new { Score = "high" }).AsTask());
         await RefusedAsync("cannot be indexed", () => _store.OpenCollectionAsync<User>("other", indexes => indexes.Index("n", user => user.Email!.Length)));

@@ -91,7 +91,7 @@ public sealed class ShapeTests(LayerStore fixture) : IClassFixture<LayerStore>
         await current.PutAsync("2", new Priced(700, 1, "USD"));
 
         Assert.Equal(new Priced(500, 1, "EUR"), (await current.GetAsync("1"))!.Value);
-        Assert.Equal("1", await current.By("quantity").Where(order => order.Currency, "EUR").IdsAsync());
+        await Assert.ThrowsAsync<InvalidOperationException>(() => current.By("quantity").Where(order => order.Currency, "EUR").IdsAsync());
         await Assert.ThrowsAsync<IndexNotReadyException>(() => current.By("cents").IdsAsync());
         await Assert.ThrowsAsync<NotSupportedException>(async () => await old.UpdateAsync("2", order => order));
         Assert.Equal(1, await current.MigrateAsync());
@@ -126,7 +126,7 @@ public sealed class ShapeTests(LayerStore fixture) : IClassFixture<LayerStore>
     [Fact]
     public async Task PolymorphicDocuments_HaveVersions_WhichAnOlderProgramCanRead()
     {
-        var current = await _store.OpenCollectionAsync<Payment>("payments", indexes => indexes.Version(2, _ => { }));
+        var current = await _store.OpenCollectionAsync<Payment>("payments", indexes => indexes.Version(2, compatibleWith: 1, _ => { }));
         await current.PutAsync("1", new Card(3));
 
         await current.UpdateAsync("1", payment => payment with { Amount = 4 });

@@ -32,8 +32,13 @@ internal static class CollectionCalls
         NewFeature = Feature,
     };
 
+    private static string TargetOf(Request.QueryIndex request) =>
+        request.Options is { Consistency: not ReadConsistency.Linearizable } options
+            ? $"{CollectionPaths.Query(request.Name)}?{KeyTarget.QueryOf(options.Consistency, options.Seen, options.MaxStaleness)}"
+            : CollectionPaths.Query(request.Name);
+
     private sealed class QueryCall(Request.QueryIndex request) : JsonCall<IndexPage>(
-        new("query", HttpMethod.Post, CollectionPaths.Query(request.Name), QueryJson.Write(request.Query)), static (_, body) => PageJson.Read(body))
+        new("query", HttpMethod.Post, TargetOf(request), QueryJson.Write(request.Query)), static (_, body) => PageJson.Read(body))
     {
         public override bool IsMultiplexed => true;
 

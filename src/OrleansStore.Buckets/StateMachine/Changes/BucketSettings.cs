@@ -20,6 +20,9 @@ internal sealed class BucketSettings(BucketLimits limits, ushort featureLevel = 
     /// <summary>Whether the index entries that a command removes are limited.</summary>
     public bool BoundsWork => FeatureLevel >= FeatureLevels.BoundedWork;
 
+    /// <summary>Whether documents follow the rules of <see cref="FeatureLevels.DocumentVersions"/>.</summary>
+    public bool ChecksVersions => FeatureLevel >= FeatureLevels.DocumentVersions;
+
     public StatelessMembers Stateless { get; private set; } = StatelessMembers.None;
 
     /// <summary>Whether the state keeps only these settings, and ignores all other commands.</summary>

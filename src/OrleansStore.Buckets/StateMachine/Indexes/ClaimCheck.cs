@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Buckets.StateMachine.Indexes;
 
@@ -23,7 +24,7 @@ internal sealed class ClaimCheck(IndexTable table, ClaimTable claims, KeyLocks l
         {
             if (ticket.Kind != TicketKind.Yielded && ticket.Concerns(entry) && claims.IsValid(ticket, entry, now))
             {
-                return ticket.Kind == TicketKind.Taken ? ticket.Rival : default(ReadOnlyMemory<byte>?);
+                return ticket.Kind != TicketKind.Granted ? ticket.Rival : default(ReadOnlyMemory<byte>?);
             }
         }
 
@@ -47,4 +48,9 @@ internal sealed class ClaimCheck(IndexTable table, ClaimTable claims, KeyLocks l
 
         return null;
     }
+
+    /// <summary>Whether a build can add an entry whose value has another holder, because the claim lists the document or can do so here.</summary>
+    public bool MayShare(CollectionCopy copy, IndexEntry entry) =>
+        tickets.Any(ticket => ticket.Kind == TicketKind.Shared && ticket.Concerns(entry) && claims.IsValid(ticket, entry, now))
+        || (table.IsLocal(copy, entry.Claim.Key) && claims.ClaimantsOf(entry).Length < IndexLimits.MaxHolders);
 }

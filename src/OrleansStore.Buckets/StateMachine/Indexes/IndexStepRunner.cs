@@ -8,7 +8,8 @@ using OrleansStore.Indexes;
 namespace OrleansStore.Buckets.StateMachine.Indexes;
 
 /// <summary>Runs the commands that install, build and delete indexes, and those that pass claims between buckets.</summary>
-internal sealed class IndexStepRunner(IndexTable table, ClaimTable claims, IndexWriter writer, Revision revision)
+/// <remarks>From feature level 10 on, a build also adds the entry of a duplicate. Its value thus stays taken when the first holder is deleted.</remarks>
+internal sealed class IndexStepRunner(IndexTable table, ClaimTable claims, IndexWriter writer, Revision revision, bool addsDuplicates)
 {
     // These bound how long one step delays the other writes of its bucket.
     private const int MaxBuiltBytes = 256 * 1024;
@@ -110,11 +111,13 @@ internal sealed class IndexStepRunner(IndexTable table, ClaimTable claims, Index
             foreach (var gained in change.Gained.Where(each => !table.Has(each.Entry.Key)))
             {
                 var needs = check.Needs.Count;
-                if (gained.IsExclusive && check.FindHolder(building, gained.Entry) is { } holder)
+                var holder = gained.IsExclusive ? check.FindHolder(building, gained.Entry) : null;
+                if (holder is { } id)
                 {
-                    progress = progress.With(gained.Build.Id, ProblemOf(change.Key, $"It has the same value as '{Encoding.UTF8.GetString(holder.Span)}'."));
+                    progress = progress.With(gained.Build.Id, ProblemOf(change.Key, $"It has the same value as '{Encoding.UTF8.GetString(id.Span)}'."));
                 }
-                else if (check.Needs.Count == needs)
+
+                if (check.Needs.Count == needs && (holder is null || (addsDuplicates && check.MayShare(building, gained.Entry))))
                 {
                     writer.Add(building, gained, now);
                 }

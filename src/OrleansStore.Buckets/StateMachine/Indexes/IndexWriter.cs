@@ -54,7 +54,8 @@ internal sealed class IndexWriter(IndexTable table, ClaimTable claims, Func<bool
         else if (CollectionName.OfSchema(key) is { IsEmpty: false } name)
         {
             var state = table.FindState(name);
-            var next = state.Follow(name, current.IsValid && TryParse(current.Value, out _) is { IsAdopted: true } schema ? schema : null, now);
+            var schema = current.IsValid ? TryParse(current.Value, out _) : null;
+            var next = state.Follow(name, schema is { IsAdopted: true } ? schema : null, now, readsUnits: boundsWork());
             if (!ReferenceEquals(next, state))
             {
                 table.PutState(name, next, now);

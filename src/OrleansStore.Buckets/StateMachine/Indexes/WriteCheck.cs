@@ -23,6 +23,9 @@ internal sealed class WriteCheck(IndexTable table, ClaimTable claims, Revision r
     /// <summary>Whether a write is refused if it removes more than <see cref="IndexLimits.MaxRemovedEntries"/>.</summary>
     public bool LimitsRemovals { get; init; }
 
+    /// <summary>Whether the bucket has reached <see cref="FeatureLevels.DocumentVersions"/>.</summary>
+    public bool ChecksVersions { get; init; }
+
     /// <summary>Notes a put, or with null a deletion.</summary>
     public void Add(StoreKey key, ReadOnlyMemory<byte>? value)
     {
@@ -77,9 +80,10 @@ internal sealed class WriteCheck(IndexTable table, ClaimTable claims, Revision r
 
                 _changes.Add(change.Lost.Count > 1 ? change.WithExclusiveLosses() : change);
                 (entries, unique) = (entries + change.Gained.Count, unique + change.Gained.Count(static each => each.IsExclusive));
-                if (change.Refusal is not null || entries > IndexLimits.MaxAddedEntries || unique > IndexLimits.MaxGainedValues)
+                var refusal = change.Refusal ?? (ChecksVersions ? change.FindLaterRefusal() : null);
+                if (refusal is not null || entries > IndexLimits.MaxAddedEntries || unique > IndexLimits.MaxGainedValues)
                 {
-                    return change.Refusal ?? new IndexRefusal(key, "", $"One write may add {IndexLimits.MaxAddedEntries} index entries to a bucket, "
+                    return refusal ?? new IndexRefusal(key, "", $"One write may add {IndexLimits.MaxAddedEntries} index entries to a bucket, "
                         + $"of which {IndexLimits.MaxGainedValues} may be unique. Write fewer documents at a time.");
                 }
             }
@@ -112,6 +116,7 @@ internal sealed class WriteCheck(IndexTable table, ClaimTable claims, Revision r
     {
         var (schema, state) = (IndexWriter.TryParse(value, out var problem), table.FindState(name));
         return schema is null ? problem ?? (state.Exists ? "It is no schema. To drop all indexes of the collection, delete the record." : null)
+            : schema.NeedsLevel10 && !ChecksVersions ? CollectionSchema.LevelProblem
             : state.Builds.Count(static build => build.Phase is IndexPhase.Retiring or IndexPhase.Purging) >= CollectionState.MaxEndedBuilds
                 ? $"The entries of {CollectionState.MaxEndedBuilds} earlier indexes are still being deleted. Try again later."
             : null;

@@ -38,7 +38,7 @@ internal sealed class DocumentRules(BucketSettings settings, ChangeJournal journ
     /// <summary>Checks puts and deletions. Returns their refusal or the claims that they need; null if they may be applied.</summary>
     public WriteResult? Check(Transaction transaction, bool succeeded, bool isPrepared, WallTime now)
     {
-        var check = new WriteCheck(table, claims, journal.Revision) { LimitsRemovals = settings.BoundsWork };
+        var check = new WriteCheck(table, claims, journal.Revision) { LimitsRemovals = settings.BoundsWork, ChecksVersions = settings.ChecksVersions };
         foreach (var step in transaction.BranchOf(succeeded))
         {
             check.Add(step.Key, step.Kind == OperationKind.Put ? step.Value : default(ReadOnlyMemory<byte>?));
@@ -50,7 +50,7 @@ internal sealed class DocumentRules(BucketSettings settings, ChangeJournal journ
     /// <summary>Checks the evaluated changes of any transaction likewise.</summary>
     public WriteResult? Check(Transaction transaction, bool succeeded, bool isPrepared, WallTime now, List<PendingChange> changes)
     {
-        var check = new WriteCheck(table, claims, journal.Revision) { LimitsRemovals = settings.BoundsWork };
+        var check = new WriteCheck(table, claims, journal.Revision) { LimitsRemovals = settings.BoundsWork, ChecksVersions = settings.ChecksVersions };
         foreach (var change in changes)
         {
             if (change.Range is { } range)
@@ -67,7 +67,7 @@ internal sealed class DocumentRules(BucketSettings settings, ChangeJournal journ
     }
 
     public WriteResult RunStep(Transaction step) =>
-        new IndexStepRunner(table, claims, writer, journal.Revision).Run(step, parts.Locks, journal.Time) is { } data
+        new IndexStepRunner(table, claims, writer, journal.Revision, settings.ChecksVersions).Run(step, parts.Locks, journal.Time) is { } data
         ? new WriteResult(WriteStatus.Applied, journal.Revision) { IndexData = data }
         : new WriteResult(WriteStatus.PreconditionFailed, journal.Revision) { FailedGuard = 0 };
 }

@@ -29,7 +29,8 @@ internal sealed class CollectionRequest(string name, CollectionChange change) : 
     public static CollectionStatus StatusOf(string name, CollectionState state, KeyspaceRights? limits)
     {
         var mayList = limits?.Covers(KeyRights.Read, KeyRange.Of(NamespaceId.Default, CollectionName.DocumentsOf(CollectionName.Encode(name)))) != false;
-        var indexes = state.Indexes.Select(build => new IndexInfo(build.Values.Definition, build.Phase, mayList ? build.Problems : []));
+        var indexes = state.Indexes.Select(build => new IndexInfo(
+            build.Values.Definition, build.Phase, mayList ? [.. build.Problems.Select(static each => each with { Id = DocumentIds.Decode(each.Id) })] : []));
         return new CollectionStatus(name, state.Version, state.MinVersion, [.. indexes])
         {
             IsPreparing = state.IsPreparing,
@@ -83,7 +84,7 @@ internal sealed class CollectionRequest(string name, CollectionChange change) : 
     /// <returns>False if another write came first.</returns>
     private async Task<bool> TryWriteAsync(CollectionChange wanted, CancellationToken cancellationToken)
     {
-        var (key, record) = (CollectionName.SchemaOf(NameBytes.Span), await ReadSchemaAsync(cancellationToken));
+        var (key, record) = (CollectionName.SchemaOf(NameBytes.Span), await ReadSchemaAsync(ReadConsistency.Linearizable, cancellationToken));
         var stored = record is null ? null : CollectionSchema.Parse(record.Value)
             ?? throw new StoreException(ErrorCode.PreconditionFailed, $"The record '{key}' is not a schema that this release can read.");
         if (stored is null ? !change.Creates : !stored.IsAdopted && change is { Creates: false, Declare: [], Rebuild: null, Drop: null, MinVersion: 0 })
@@ -96,6 +97,11 @@ internal sealed class CollectionRequest(string name, CollectionChange change) : 
         if (ReferenceEquals(schema, stored) && stored.IsAdopted && (await ReadStateAsync(ReadConsistency.Linearizable, cancellationToken)).Exists)
         {
             return true;
+        }
+
+        if (schema.NeedsLevel10 && !Router.Environment.KnowsDocumentVersions)
+        {
+            throw new StoreException(ErrorCode.NotUpgraded, CollectionSchema.LevelProblem);
         }
 
         var put = Operation.Put(key, schema.HasClientFormat ? schema.EncodeInto(record!.Value) : schema.Encode(), "application/json", Expiry.Permanent);

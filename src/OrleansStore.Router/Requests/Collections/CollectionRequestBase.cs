@@ -49,17 +49,21 @@ internal abstract class CollectionRequestBase<TResult>(string name) : StoreReque
     protected async ValueTask<CollectionState> ReadStateAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
         KeyspaceIndexes.StateOf(await Router.Service.ReadAsync(IndexKeys.Of(IndexRecord.State, NameBytes.Span), consistency, Own, cancellationToken));
 
-    protected async ValueTask<StoreRecord?> ReadSchemaAsync(CancellationToken cancellationToken) =>
-        KeyspaceIndexes.RecordOf(await Router.Service.ReadAsync(CollectionName.SchemaOf(NameBytes.Span), ReadConsistency.Linearizable, Own, cancellationToken));
+    protected async ValueTask<StoreRecord?> ReadSchemaAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        KeyspaceIndexes.RecordOf(await Router.Service.ReadAsync(CollectionName.SchemaOf(NameBytes.Span), consistency, Own, cancellationToken));
 
     /// <summary>Reads the build that is ready for an index now.</summary>
     /// <exception cref="StoreException">There is none.</exception>
-    protected async ValueTask<IndexBuild> LoadReadyAsync(string index, CancellationToken cancellationToken)
+    protected async ValueTask<ReadyIndex> LoadReadyAsync(string index, ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        var state = await ReadStateAsync(ReadConsistency.Linearizable, cancellationToken);
-        _ = state.Exists ? state.ToSchema().Require(name, index) : throw Missing(await ReadSchemaAsync(cancellationToken));
+        var state = await ReadStateAsync(consistency, cancellationToken);
+        _ = state.Exists ? state.ToSchema().Require(name, index) : throw Missing(await ReadSchemaAsync(consistency, cancellationToken));
         var build = state.Indexes.First(each => each.Name == index);
-        return build.Phase == IndexPhase.Ready ? build : throw CollectionSchema.NotReady(name, index, build.Phase);
+
+        // The index of versions is maintained from its declaration on, and its reader decides whether it needs the older documents.
+        return build.Phase == IndexPhase.Ready || index == DocumentVersion.IndexName
+            ? new ReadyIndex(build, state.Indexes.FirstOrDefault(static each => each.Name == DocumentVersion.IndexName))
+            : throw CollectionSchema.NotReady(name, index, build.Phase);
     }
 
     /// <summary>Returns the error for a collection whose buckets enforce no schema.</summary>

@@ -1,15 +1,15 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
-using System.Text;
 using OrleansStore.Buckets.Indexes;
 using OrleansStore.Indexes;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Indexes;
 
 namespace OrleansStore.Service.Requests.Collections;
 
 /// <summary>Compares a part of a ready index with the documents. Each bucket compares at one instant, so concurrent writes cause no differences.</summary>
-/// <remarks>The pages first visit the documents, and then the entries. A cursor is the kind of the scan, followed by its position.</remarks>
+/// <remarks>The pages visit the documents, the entries, and the claims of a unique index. A cursor is the kind of the scan, followed by its position.</remarks>
 internal sealed class VerifyIndexRequest(string name, string index, string? cursor) : CollectionRequestBase<IndexDifferences>(name)
 {
     public override string AuditName => "verify-index";
@@ -20,25 +20,59 @@ internal sealed class VerifyIndexRequest(string name, string index, string? curs
     {
         byte[] place = cursor is null ? [(byte)IndexScanKind.Unindexed] : Base64Url.IsValid(cursor) ? Base64Url.DecodeFromChars(cursor) : [];
         if (place is not ([(byte)IndexScanKind.Unindexed, ..] and { Length: <= StoreLimits.MaxKeyBytes + 1 }
-            or [(byte)IndexScanKind.Stale, ..] and { Length: <= StoreLimits.MaxKeyBytes - IndexKeys.BuildPrefixBytes }))
+            or [(byte)IndexScanKind.Stale or (byte)IndexScanKind.Documents, ..] and { Length: <= StoreLimits.MaxKeyBytes - IndexKeys.BuildPrefixBytes }))
         {
             throw IndexJson.Invalid("The cursor is not from a verification. Pass the cursor of its previous page.");
         }
 
-        var (kind, build) = ((IndexScanKind)place[0], await LoadReadyAsync(index, cancellationToken));
-        var scan = new ScanRequest(NamespaceId.Default, CollectionName.DocumentsOf(NameBytes.Span), includeValues: false)
+        var kind = (IndexScanKind)place[0];
+        var build = (await LoadReadyAsync(index, ReadConsistency.Linearizable, cancellationToken)).Build;
+        var scan = new ScanRequest(NamespaceId.Default, CollectionName.DocumentsOf(NameBytes.Span), includeValues: kind == IndexScanKind.Documents)
         {
             Index = new IndexScan(kind, NameBytes, build.Id, build.Values) { From = place.AsMemory(1) },
         };
         var page = await Router.Service.ScanAsync(scan, Own, cancellationToken);
-        var keys = page.Status == ReadStatus.Found ? page.Records.Select(static record => record.Key)
-            : throw (page.Status == ReadStatus.NotReached ? CollectionSchema.NotReady(Name, index, IndexPhase.Building) : RecordFailures.Of(page.Status));
+        if (page.Status != ReadStatus.Found)
+        {
+            throw page.Status == ReadStatus.NotReached ? CollectionSchema.NotReady(Name, index, IndexPhase.Building) : RecordFailures.Of(page.Status);
+        }
+
         var next = page.Next is { } position ? Base64Url.EncodeToString([place[0], .. position.Span]) : null;
-        return kind == IndexScanKind.Unindexed
-            ? new(Describe(keys.Select(CollectionName.IdOf), "It lacks an entry."), [], next ?? Base64Url.EncodeToString([(byte)IndexScanKind.Stale]))
-            : new([], Describe(keys.Select(static key => IndexEntry.IdOf(key.Bytes)), "It does not have the values of an entry that names it."), next);
+        switch (kind)
+        {
+            case IndexScanKind.Unindexed:
+                return new(Describe(page.Records, "It lacks an entry."), [], next ?? StartOf(IndexScanKind.Stale));
+            case IndexScanKind.Stale:
+                var stale = Describe(LookupRequest.DocumentsOf(NameBytes, page.Records), "It does not have the values of an entry that names it.");
+                return new([], stale, next ?? (build.Values.Definition.IsUnique ? StartOf(IndexScanKind.Documents) : null));
+            default:
+                var unclaimed = await FindUnclaimedAsync(build, LookupRequest.DocumentsOf(NameBytes, page.Records), cancellationToken);
+                return new(Describe(unclaimed, "The claim of its unique value does not list it."), [], next);
+        }
     }
 
-    private static ImmutableArray<DocumentProblem> Describe(IEnumerable<ReadOnlyMemory<byte>> ids, string message) =>
-        [.. ids.Select(id => new DocumentProblem(Encoding.UTF8.GetString(id.Span), message))];
+    private static string StartOf(IndexScanKind kind) => Base64Url.EncodeToString([(byte)kind]);
+
+    private static ImmutableArray<DocumentProblem> Describe(IEnumerable<StoreRecord> documents, string message) =>
+        [.. documents.Select(document => new DocumentProblem(DocumentIds.Of(document.Key), message))];
+
+    /// <summary>Returns the documents that a claim did not list while they stayed unchanged.</summary>
+    private async Task<List<StoreRecord>> FindUnclaimedAsync(IndexBuild build, ImmutableArray<StoreRecord> documents, CancellationToken cancellationToken)
+    {
+        using var clock = Router.Environment.StartClock(Own, cancellationToken);
+        var entries = documents.SelectMany(document => build.Values.Of(document.Value).Where(values => build.Values.IsExclusive(values))
+            .Select(values => IndexEntry.Of(document.Key, build.Id, values)));
+        var unlisted = (await Router.Indexes.StepsOf(Own, clock).FindUnlistedAsync(entries)).Select(static entry => entry.Document).ToHashSet();
+        List<StoreRecord> found = [];
+        foreach (var document in documents.Where(document => unlisted.Contains(document.Key)))
+        {
+            var present = KeyspaceIndexes.RecordOf(await Router.Service.ReadAsync(document.Key, ReadConsistency.Linearizable, Own, cancellationToken));
+            if (present?.ModifyRevision == document.ModifyRevision)
+            {
+                found.Add(document);
+            }
+        }
+
+        return found;
+    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Indexes;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Service.Routing.Claims;
 
@@ -16,6 +17,9 @@ internal sealed class ClaimRun
 
     private readonly List<(KeyspaceId Keyspace, IndexEntry Entry, ClaimTicket Ticket)> _tickets = [];
     private int _rounds;
+
+    /// <summary>Whether the claim also lists a document whose value is taken. A build needs that, because its documents already have their values.</summary>
+    public bool ListsDuplicates { get; init; }
 
     /// <summary>All tickets, for a write to one bucket.</summary>
     public byte[]? Tickets => ClaimTicket.Encode(_tickets.ConvertAll(static each => each.Ticket));
@@ -85,7 +89,12 @@ internal sealed class ClaimRun
             ended = [.. standings.Where(static each => each.Standing == Standing.Fenced).Select(static each => each.Claimant)];
             foreach (var (holder, _) in standings.Where(static each => each.Standing.HasFlag(Standing.Holds)))
             {
-                if (pending.Find(need => Share(need, holder)) is { } refused && pending.Remove(refused))
+                if (ListsDuplicates && steps.Environment.KnowsDocumentVersions
+                    && obstacles.Union(passed).Count(other => Share(other, holder)) < IndexLimits.MaxHolders)
+                {
+                    passed.Add(holder);
+                }
+                else if (pending.Find(need => Share(need, holder)) is { } refused && pending.Remove(refused))
                 {
                     Add(steps, TicketKind.Taken, needed.Succeeded, refused, holder);
                 }
@@ -119,7 +128,8 @@ internal sealed class ClaimRun
         foreach (var granted in pending.FindAll(need => !obstacles.Exists(other => Share(need, other))))
         {
             pending.Remove(granted);
-            Add(steps, TicketKind.Granted, succeeded, granted, rival: null);
+            var holder = ListsDuplicates ? passed.Find(other => Share(granted, other)) : null;
+            Add(steps, holder is null ? TicketKind.Granted : TicketKind.Shared, succeeded, granted, holder);
         }
 
         return obstacles;

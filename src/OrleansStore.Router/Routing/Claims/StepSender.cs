@@ -39,6 +39,12 @@ internal sealed class StepSender(RouterEnvironment environment, KeyspaceRoutes r
             Claimant.DecodeClaim(each.Record!.Value, id => each.Entry.For(id.Span)).Where(claimant => claimant.Entry.Key == each.Entry.Key))];
     }
 
+    /// <summary>Returns the entries that their claims do not list.</summary>
+    public async Task<List<IndexEntry>> FindUnlistedAsync(IEnumerable<IndexEntry> entries) => [.. (await ReadAsync(entries, static entry => entry.Claim.Key))
+        .Where(static each => each.Record is null
+            || !Claimant.DecodeClaim(each.Record.Value, id => each.Entry.For(id.Span)).Any(claimant => claimant.Entry.Key == each.Entry.Key))
+        .Select(static each => each.Entry)];
+
     /// <inheritdoc cref="IndexStep.Revoke"/>
     public async Task<List<(Claimant Claimant, Standing Standing)>> RevokeAsync(IEnumerable<Claimant> claimants, TimeSpan grace) =>
         [.. (await SendAsync(claimants, static each => each.Entry.Key, group => new IndexStep.Revoke(group, grace)))

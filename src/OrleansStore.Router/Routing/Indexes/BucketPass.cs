@@ -128,7 +128,7 @@ internal sealed class BucketPass
         var report = BuildReport.Decode(await steps.SendAsync(share.Map, share.Bucket, step, share.Claims.Tickets) ?? throw Outdated());
         if (share.Report?.Progress.Next.Span.SequenceEqual(report.Progress.Next.Span) != true)
         {
-            share.Claims = new ClaimRun();
+            share.Claims = new() { ListsDuplicates = true };
         }
 
         _sawWriteAt = share.Report is { } earlier && earlier.Revision != report.Revision ? steps.Environment.Now : _sawWriteAt;
@@ -153,6 +153,6 @@ internal sealed class BucketPass
 
         public BuildReport? Report { get; set; }
 
-        public ClaimRun Claims { get; set; } = new();
+        public ClaimRun Claims { get; set; } = new() { ListsDuplicates = true };
     }
 }

@@ -11,6 +11,11 @@ using OrleansStore.Service.Routing.Writes;
 
 namespace OrleansStore.Service.Routing.Indexes;
 
+/// <summary>The build that serves the queries of an index.</summary>
+/// <param name="Build">The build.</param>
+/// <param name="Versions">The build of its collection's <see cref="OrleansStore.Indexes.DocumentVersion.Index"/>, in any phase; null if there is none.</param>
+internal sealed record ReadyIndex(IndexBuild Build, IndexBuild? Versions);
+
 /// <summary>The parts of a keyspace's router that queries and keepers of indexes use, and the builds that it knows to be ready.</summary>
 /// <remarks>Safe for concurrent use.</remarks>
 internal sealed record KeyspaceIndexes(
@@ -19,15 +24,15 @@ internal sealed record KeyspaceIndexes(
     private const int MaxKnown = 4096;
 
     // A build stays ready until it is retired, and its buckets then refuse it. So an outdated entry costs a retry, and never gives a wrong result.
-    private ImmutableSortedDictionary<string, IndexBuild> _ready = ImmutableSortedDictionary.Create<string, IndexBuild>(StringComparer.Ordinal);
+    private ImmutableSortedDictionary<string, ReadyIndex> _ready = ImmutableSortedDictionary.Create<string, ReadyIndex>(StringComparer.Ordinal);
 
     /// <summary>The context of the requests of keepers.</summary>
     public static RequestContext Background { get; } = new(TimeSpan.FromSeconds(5), InternalPrincipal.Store);
 
-    public IndexBuild? FindReady(string collection, string index) => Volatile.Read(ref _ready).GetValueOrDefault(KeyOf(collection, index));
+    public ReadyIndex? FindReady(string collection, string index) => Volatile.Read(ref _ready).GetValueOrDefault(KeyOf(collection, index));
 
-    public void NoteReady(string collection, IndexBuild build) =>
-        ImmutableInterlocked.Update(ref _ready, known => (known.Count < MaxKnown ? known : known.Clear()).SetItem(KeyOf(collection, build.Name), build));
+    public void NoteReady(string collection, ReadyIndex index) =>
+        ImmutableInterlocked.Update(ref _ready, known => (known.Count < MaxKnown ? known : known.Clear()).SetItem(KeyOf(collection, index.Build.Name), index));
 
     public StepSender StepsOf(RequestContext context, RequestClock clock) => new(Environment, Routes, context, clock);
 

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using System.Text.Json;
+using System.Text;
 using OrleansStore.Buckets.Binary;
 using OrleansStore.Buckets.Indexes;
 using OrleansStore.Indexes;
@@ -12,12 +12,12 @@ namespace OrleansStore.Service.Routing.Indexes;
 internal sealed class QueryPlan
 {
     private const int SealBytes = 8;
-    private const int MaxFilterValueBytes = 1024;
 
     private readonly IndexQuery _query;
 
     /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>: the query does not fit the index, or is beyond a limit.</exception>
-    public QueryPlan(ReadOnlyMemory<byte> collection, IndexBuild build, IndexQuery query)
+    /// <remarks>Below feature level 10, a bucket of release 0.9 may serve the scan, which knows neither negations nor untyped values.</remarks>
+    public QueryPlan(ReadOnlyMemory<byte> collection, IndexBuild build, IndexQuery query, bool hasLevel10)
     {
         _query = query;
         var (index, fixedMembers) = (build.Values, query.Equal.Length);
@@ -32,10 +32,17 @@ internal sealed class QueryPlan
         Scan = new IndexScan(IndexScanKind.Documents, collection, build.Id, index)
         {
             Ranges = [.. PrefixesOf(index, query).Select(prefix => query.Range is not { } range ? ValueRange.All with { Fixed = prefix }
-                : RangeOf(range, index.Definition.Members[fixedMembers], index.IgnoresCase(fixedMembers),
-                    ValueCodec.RoomAfter(prefix)) with { Fixed = prefix })],
-            Filters = [.. query.Where.Select(FilterOf)],
+                : new ConditionEncoder(MemberOf(index, fixedMembers)).RangeOf(range, ValueCodec.RoomAfter(prefix)) with { Fixed = prefix })],
+            Filters = [.. FiltersOf(index, query).SelectMany(filter =>
+                new ConditionEncoder(filter.Member, filter.IsUntyped && hasLevel10).FiltersOf(filter.Condition, index.Definition.HasExactCase))],
+            ReaderVersion = query.Version?.Number ?? 0,
+            ReportsDoubts = true,
         };
+        if (!hasLevel10 && Scan.Filters.Any(static filter => filter.IsNegated))
+        {
+            throw new StoreException(ErrorCode.NotUpgraded, "A query can exclude values only from feature level 10 on. Finalize the upgrade first.");
+        }
+
         Scan = query.Cursor is { } cursor ? Scan with { From = PositionOf(cursor) } : Scan;
         IsLookup = fixedMembers == index.Definition.Members.Length && query is { Where.IsEmpty: true, Cursor: null, Counts: false }
             && Scan.Ranges is [var only] && index.IsExclusive(only.Fixed);
@@ -51,6 +58,37 @@ internal sealed class QueryPlan
     public bool CountsEntries => Scan.Filters.IsEmpty && !Scan.Index.Definition.HasArray;
 
     public string CursorAt(ReadOnlySpan<byte> position) => Base64Url.EncodeToString([.. Seal(position), .. position]);
+
+    /// <summary>Fails the query if a filter could not decide on one of the results of its scan.</summary>
+    /// <exception cref="StoreException">It could not.</exception>
+    public void RequireDecided(ImmutableArray<StoreRecord> results)
+    {
+        foreach (var result in Scan.Filters.IsEmpty ? [] : results)
+        {
+            if (IndexScan.DoubtOf(result) is not var (filter, verdict))
+            {
+                continue;
+            }
+
+            var member = Scan.Filters[filter].Member;
+            var subject = $"The document '{DocumentIds.Decode(Encoding.UTF8.GetString(IndexEntry.IdOf(result.Key.Bytes).Span))}'";
+            throw verdict switch
+            {
+                FilterVerdict.MeetsArray => IndexJson.Invalid($"{subject} has an array in the path {member}. Add [] after its name to test its elements."),
+                FilterVerdict.InvalidText => IndexJson.Invalid($"{subject} has half of a surrogate pair in {member}. Write it again with a whole text."),
+                _ => new StoreException(
+                    ErrorCode.PreconditionFailed,
+                    $"{subject} lacks the member {member}, which its reader computes, so no filter can test it. Rewrite the documents with MigrateAsync."),
+            };
+        }
+    }
+
+    private static IndexMember MemberOf(IndexValues index, int member) => index.Definition.Members[member] with { IgnoresCase = index.IgnoresCase(member) };
+
+    /// <summary>Returns the filters of a query. The values that it excludes for a member of the index become one too.</summary>
+    private static ImmutableArray<DocumentFilter> FiltersOf(IndexValues index, IndexQuery query) => query.Range is { NoneOf.IsDefault: false } range
+        ? query.Where.Add(new(MemberOf(index, query.Equal.Length), new() { NoneOf = range.NoneOf }))
+        : query.Where;
 
     private static void Require(bool condition, string message)
     {
@@ -68,7 +106,7 @@ internal sealed class QueryPlan
             Require(
                 (long)prefixes.Count * alternatives.Length <= IndexLimits.MaxAlternatives,
                 $"A query has at most {IndexLimits.MaxAlternatives} combinations of alternatives.");
-            var values = alternatives.Select(value => Encode(value, index.Definition.Members[member], index.IgnoresCase(member))).ToList();
+            var values = alternatives.Select(new ConditionEncoder(MemberOf(index, member)).Encode).ToList();
             prefixes = [.. prefixes.SelectMany(prefix => values.Select(value => ValueCodec.Append(prefix, value)))];
         }
 
@@ -76,49 +114,6 @@ internal sealed class QueryPlan
         prefixes.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
         return [.. prefixes.Where((prefix, i) => i == 0 || !prefix.AsSpan().SequenceEqual(prefixes[i - 1]))];
     }
-
-    private static ValueFilter FilterOf(DocumentFilter filter)
-    {
-        var (member, condition) = (filter.Member with { IsRequired = false }, filter.Condition);
-        var any = new ValueFilter(member, []);
-        IndexJson.Validate(any.ToDefinition());
-        var bounds = RangeOf(condition, member, member.IgnoresCase, MaxFilterValueBytes);
-        if (condition.AnyOf.IsDefault)
-        {
-            return any with { Ranges = [bounds] };
-        }
-
-        Require(condition.AnyOf.Length <= IndexLimits.MaxAlternatives, $"A filter has at most {IndexLimits.MaxAlternatives} alternatives.");
-        var values = condition.AnyOf.Select(value => Limit(Encode(value, member, member.IgnoresCase), member, MaxFilterValueBytes));
-        return any with { Ranges = [.. values.Select(static value => new ValueRange([], [.. value, 0], [.. value, 1]))
-            .Where(one => bounds.Contains(one.Start))] };
-    }
-
-    private static ValueRange RangeOf(ValueCondition condition, IndexMember member, bool ignoresCase, int room)
-    {
-        // A value is followed by a zero byte, which sorts before every byte of a longer value.
-        List<byte[]> starts = [.. Bound(condition.AtLeast, 0), .. Bound(condition.GreaterThan, 1)];
-        List<byte[]> ends = [.. Bound(condition.LessThan, 0), .. Bound(condition.AtMost, 1)];
-        if (condition.StartsWith is { } text)
-        {
-            Require(member.Kind == ValueKind.Text, $"{member} is no text, so it has no prefixes.");
-            starts.Add(Limit(ValueCodec.EncodeText(text, ignoresCase), member, room));
-            ends.Add([.. starts[^1], byte.MaxValue]);
-        }
-
-        var order = Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right));
-        return starts.Count + ends.Count == 0 ? ValueRange.All : new([], starts.Max(order) ?? [ValueCodec.ValueTag], ends.Min(order) ?? ValueRange.All.End);
-
-        ImmutableArray<byte[]> Bound(JsonElement? value, byte last) => value is not { } given ? []
-            : given.ValueKind == JsonValueKind.Null ? throw IndexJson.Invalid($"A bound of {member} cannot be null.")
-            : [[.. Limit(Encode(given, member, ignoresCase), member, room), last]];
-    }
-
-    private static byte[] Encode(JsonElement value, IndexMember member, bool ignoresCase) => ValueCodec.TryEncode(value, member.Kind, ignoresCase)
-        ?? throw IndexJson.Invalid($"{member} is of the kind {IndexJson.NameOf(member.Kind)}, and cannot be compared with a value of the query.");
-
-    private static byte[] Limit(byte[] value, IndexMember member, int room) =>
-        value.Length <= room ? value : throw IndexJson.Invalid($"A bound, prefix or filter of {member} has at most {room - 1} bytes in this query.");
 
     // The bounds are left out, because a caller may compute them from the time of each request.
     private byte[] Seal(ReadOnlySpan<byte> position) => SHA256.HashData(new FieldWriter().Bytes(Scan.Collection.Span).Text(_query.Index)

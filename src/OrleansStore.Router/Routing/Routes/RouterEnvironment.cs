@@ -108,6 +108,9 @@ internal sealed class RouterEnvironment : IDisposable
     /// <summary>Whether all replicas understand <see cref="Transaction.Intent"/> and <see cref="Transaction.Drains"/>.</summary>
     public bool KnowsIntents => Client.FeatureFloor >= FeatureLevels.Intents;
 
+    /// <summary>Whether all replicas have the rules of <see cref="FeatureLevels.DocumentVersions"/>.</summary>
+    public bool KnowsDocumentVersions => Client.FeatureFloor >= FeatureLevels.DocumentVersions;
+
     /// <summary>The number of buckets that a scan may query at a time, given the scans in progress.</summary>
     public int ScanParallelism => Math.Max(Options.SharedScanParallelism, Options.ScanParallelism / Math.Max(1, Admission.RunningScans));
 
