@@ -144,6 +144,10 @@ public sealed class Transaction
     /// <summary>Whether the puts only move jobs towards their deletion, so that they count as deletions at a limit. It needs feature level 10.</summary>
     internal bool Drains => _rare?.Drains == true;
 
+    /// <summary>Whether a guard or an operation names a document or a job, so that a router must translate it.</summary>
+    internal bool HasRoles =>
+        AllOperations.Any(static step => step.Role != StepRole.Record) || Guards.Any(static guard => guard.Role != StepRole.Record);
+
     /// <summary>Whether a guard compares the schema of a collection or the holders of a unique value.</summary>
     internal bool ComparesIndexes => IsExtended && Guards.Any(static guard => guard.Field is CompareField.Schema or CompareField.Holders);
 

@@ -97,6 +97,7 @@ internal static class ContractJson
     ])]
 [JsonSerializable(typeof(ProblemAnswer)), JsonSerializable(typeof(ProblemSummary))]
 [JsonSerializable(typeof(RootAnswer)), JsonSerializable(typeof(LiveAnswer)), JsonSerializable(typeof(ReadyAnswer)), JsonSerializable(typeof(StatusAnswer))]
+[JsonSerializable(typeof(JobStep)), JsonSerializable(typeof(DocumentWriteAnswer))]
 [JsonSerializable(typeof(StopReport)), JsonSerializable(typeof(OkToStopAnswer)), JsonSerializable(typeof(SilosAnswer))]
 [JsonSerializable(typeof(EndpointsAnswer)), JsonSerializable(typeof(TopologyAnswer)), JsonSerializable(typeof(VersionAnswer))]
 [JsonSerializable(typeof(PutAnswer)), JsonSerializable(typeof(IncrementAnswer)), JsonSerializable(typeof(ScanAnswer)), JsonSerializable(typeof(WatchAnswer))]

@@ -40,15 +40,21 @@ internal sealed record GuardBody(
 /// <param name="End">The end of a range, exclusive. With <c>prefix</c>, it narrows that.</param>
 /// <param name="Schema">For the key of a document: compares the <c>version</c> of the collection that its bucket enforces, or 2^63 - 1 for none.</param>
 /// <param name="Holders">For the key in the <c>guard</c> of a query: compares how many other documents have the unique value.</param>
+/// <param name="Collection">The collection of a document, in place of <c>key</c>.</param>
+/// <param name="Queue">A queue, in place of <c>key</c>. <c>exists</c> then compares whether a job with the id waits for its first attempt.</param>
+/// <param name="Id">With <c>collection</c> or <c>queue</c>: the id of the document or the job.</param>
 internal sealed record CompareBody(
     StoreKey? Key = null, StoreKey? Prefix = null, Revision? CreateRevision = null, Revision? Revision = null, ulong? Version = null, byte[]? Value = null,
     string? Text = null, bool? Exists = null, int? Count = null, LeaseId? Lease = null, string? Op = null, string? Keyspace = null, string? File = null,
-    StoreKey? Start = null, StoreKey? End = null, ulong? Schema = null, ulong? Holders = null);
+    StoreKey? Start = null, StoreKey? End = null, ulong? Schema = null, ulong? Holders = null, string? Collection = null, string? Queue = null,
+    string? Id = null);
 
 /// <summary>One operation of a transaction. It has exactly one member.</summary>
 internal sealed record StepBody(
     PutBody? Put = null, DeleteBody? Delete = null, GetBody? Get = null, IncrementBody? Increment = null, CommitFileBody? CommitFile = null,
-    MoveFileBody? MoveFile = null, DeleteFileBody? DeleteFile = null);
+    MoveFileBody? MoveFile = null, DeleteFileBody? DeleteFile = null, DocumentStepBody? GetDocument = null, PutDocumentBody? PutDocument = null,
+    PatchDocumentBody? PatchDocument = null, DocumentStepBody? DeleteDocument = null, EnqueueStepBody? Enqueue = null, CancelJobBody? CancelJob = null,
+    CompleteJobBody? CompleteJob = null);
 
 /// <summary>Writes a record.</summary>
 /// <param name="Key">The key, percent-encoded.</param>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
+using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Contract;
 
@@ -16,7 +17,9 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
 {
     private const int DefaultLimit = 100;
     private const int MaxKeyspaceLength = 63;
-    private const string OneOperation = "An operation must have exactly one of put, delete, get, increment, commitFile, moveFile and deleteFile.";
+
+    // The value of a job lies in a step, in its object, in a branch, in the transaction.
+    private const int MaxDepth = QueueJson.MaxBodyDepth + 3;
 
     private static readonly string[] BodyNames = ContractJson.NamesOf<TransactionBody>();
     private static readonly string[] GuardNames = ContractJson.NamesOf<GuardBody>();
@@ -26,11 +29,15 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
     private static readonly string[] DeleteNames = ContractJson.NamesOf<DeleteBody>();
     private static readonly string[] GetNames = ContractJson.NamesOf<GetBody>();
     private static readonly string[] IncrementNames = ContractJson.NamesOf<IncrementBody>();
-    private static readonly string[] ComparedNames = [.. CompareNames.Except(["key", "prefix", "start", "end", "op", "keyspace", "file"])];
+    private static readonly string[] ComparedNames =
+        [.. CompareNames.Except(["key", "prefix", "start", "end", "op", "keyspace", "file", "collection", "queue", "id"])];
+    private static readonly string OneOperation = $"An operation must have exactly one of {string.Join(", ", StepNames)}.";
 
     private readonly List<Guard> _locks = [];
     private readonly List<Guard> _guards = [];
     private readonly List<int> _places = [];
+    private readonly List<(Guard Guard, int Step)> _stepConditions = [];
+    private int _conditions;
     private int _steps;
     private long _bytes;
 
@@ -38,7 +45,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
     /// <exception cref="MalformedJsonException">The body is not a transaction, or one of its limits is exceeded.</exception>
     public ParsedTransaction Read(ReadOnlySpan<byte> body)
     {
-        var json = new StrictJson(body) { OmitsNulls = true };
+        var json = new StrictJson(body, MaxDepth) { OmitsNulls = true };
         var seen = json.StartObject();
         ImmutableArray<Operation> operations = [];
         ImmutableArray<Operation> otherwise = default;
@@ -46,11 +53,11 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         {
             if (name == "then")
             {
-                operations = ReadOperations(ref json);
+                operations = ReadOperations(ref json, allowsConditions: true);
             }
             else if (name == "else")
             {
-                otherwise = ReadOperations(ref json);
+                otherwise = ReadOperations(ref json, allowsConditions: false);
             }
             else
             {
@@ -59,6 +66,8 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         }
 
         json.End();
+        _guards.AddRange(_stepConditions.Select(static each => each.Guard));
+        _places.AddRange(_stepConditions.Select(each => _conditions + each.Step));
         var mistake = seen.Contains("guards") && seen.Contains("if") ? "The transaction has both 'if' and 'guards'. Put all conditions in one of them."
             : _guards.Count == 0 && !otherwise.IsDefault ? "The transaction has an 'else' but no condition."
             : _guards.Count == 0 && operations.IsEmpty ? "The transaction has neither a condition nor an operation."
@@ -67,7 +76,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
 
         // Locks are checked first. A lost lock has its own error, so it needs no index among the guards.
         var transaction = mistake is null ? Create(json, [.. _locks, .. _guards], operations, otherwise) : throw json.Error(mistake);
-        var hasOperations = !seen.Contains("if") && !transaction.IsExtended;
+        var hasOperations = !seen.Contains("if") && !transaction.IsExtended && !transaction.HasRoles;
         return new ParsedTransaction(transaction, [.. new int[_locks.Count], .. _places], hasOperations, !hasOperations || !seen.Contains("guards"));
     }
 
@@ -87,6 +96,13 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         var members = new TransactionReader(StoreLimits.MaxValueBytes, ValueText.ParseKey, ValueText.ParseTimeToLive).ReadMembers(ref json, CompareNames);
         return Bound(ToCompare(json, members), members);
     }
+
+    public static string ReadKeyspace(in StrictJson json) => json.ReadText() is { Length: >= 1 and <= MaxKeyspaceLength } keyspace
+        ? keyspace
+        : throw json.Error($"The name of a keyspace must have from 1 to {MaxKeyspaceLength} characters.");
+
+    public static Expiry ReadExpiryTime(in StrictJson json) =>
+        json.ReadText(ValueText.ParseTime) is var end && end > WallTime.Zero ? Expiry.At(end) : throw json.Error("The time must be after 1970-01-01T00:00:00Z.");
 
     private static Transaction Create(in StrictJson json, ImmutableArray<Guard> guards, ImmutableArray<Operation> then, ImmutableArray<Operation> otherwise)
     {
@@ -119,12 +135,13 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
                     ? guard.In(members.Keyspace)
                     : throw json.Error($"The transaction has more than {StoreLimits.MaxGuards} conditions."));
                 _places.Add(i);
+                _conditions = i + 1;
                 Count(json, guard.Key.Bytes.Length);
             }
         }
     }
 
-    private ImmutableArray<Operation> ReadOperations(ref StrictJson json)
+    private ImmutableArray<Operation> ReadOperations(ref StrictJson json, bool allowsConditions)
     {
         var operations = ImmutableArray.CreateBuilder<Operation>();
         HashSet<(StoreKey, string?)> changed = [];
@@ -136,12 +153,14 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             var seen = json.StartObject();
             while (json.TryReadName(seen, StepNames, out var name))
             {
-                operation = operation is null ? ReadOperation(ref json, name) : throw json.Error(OneOperation);
+                operation = operation is null
+                    ? TryReadNamedStep(ref json, name, i, allowsConditions) ?? ReadOperation(ref json, name)
+                    : throw json.Error(OneOperation);
                 if ((operation is { IsRead: false, Range: null } && !changed.Add((operation.Key, operation.Keyspace)))
                     || (name == "moveFile" && !changed.Add((new StoreKey(NamespaceId.Files, operation.Value), null))))
                 {
-                    throw json.Error(
-                        $"The {(operation.Key.Namespace.BelongsToFiles ? "file" : "key")} is changed twice. Only one operation of a branch may change it.");
+                    var subject = operation.Key.Namespace.BelongsToFiles ? "file" : operation.Role == StepRole.Record ? "key" : "document";
+                    throw json.Error($"The {subject} is changed twice. Only one operation of a branch may change it.");
                 }
             }
 
@@ -150,6 +169,20 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
 
         _steps += operations.Count;
         return operations.DrainToImmutable();
+    }
+
+    /// <summary>Reads a step on a document or a job. Returns null, and reads nothing, for any other step.</summary>
+    private Operation? TryReadNamedStep(ref StrictJson json, string name, int index, bool allowsConditions)
+    {
+        var (step, conditions) = DocumentStepJson.TryRead(ref json, name, maxValueBytes, parseTimeToLive) ?? (JobStepJson.TryRead(ref json, name, index)!, []);
+        if (conditions.Length > 0 && !allowsConditions)
+        {
+            throw json.Error("A step of 'else' cannot have 'revision' or 'exists', because the conditions of a transaction select its branch.");
+        }
+
+        _stepConditions.AddRange(conditions.Select(guard => (guard, index)));
+        Count(json, step is null ? 0 : step.Key.Bytes.Length + step.Value.Length);
+        return step;
     }
 
     private Operation ReadOperation(ref StrictJson json, string name)
@@ -183,7 +216,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         return (members.Range is { } range ? operation.Over(range) : operation).In(members.Keyspace);
     }
 
-    private static Guard Bound(Guard guard, in Members members) => members.Range is { } range ? guard.Over(range) : guard;
+    private static Guard Bound(Guard guard, in Members members) => members.Range is { } range ? guard.Over(range) : guard.As(members.Role);
 
     private static Guard[] ToGuards(in StrictJson json, in Members members)
     {
@@ -250,6 +283,11 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
 
         // A lease of null stands for no lease, unless the compare has another field.
         members.Compared ??= names == CompareNames && seen.Contains("lease") ? "lease" : null;
+        if ((members.Collection ?? members.Queue ?? members.Id) is not null)
+        {
+            return WithNamedKey(json, members);
+        }
+
         if (!members.Start.IsDefault || !members.End.IsDefault)
         {
             var range = members.Key.IsDefault || members.IsPrefix
@@ -262,6 +300,15 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         return members.Key.IsDefault ? throw json.Error(names.Contains("prefix") ? "The key or prefix is missing." : "The key is missing.") : members;
     }
 
+    private static Members WithNamedKey(in StrictJson json, in Members members) => members switch
+    {
+        { Key.IsDefault: false } or { Start.IsDefault: false } or { End.IsDefault: false } or { Collection: not null, Queue: not null } =>
+            throw json.Error("A compare names a key, a range, a file, a document or a job. Give only one of them."),
+        { Queue: not null, Compared: not "exists" } => throw json.Error("Only 'exists' can be compared for a job."),
+        { Queue: { } queue } => members with { Key = JobStepJson.KeyOf(json, queue, members.Id), Role = StepRole.Job },
+        _ => members with { Key = DocumentStepJson.KeyOf(json, members.Collection, members.Id), Role = StepRole.Document },
+    };
+
     private Members ReadMember(in StrictJson json, string name, in Members members) => name switch
     {
         "key" or "prefix" or "file" when !members.Key.IsDefault => throw json.Error(
@@ -269,6 +316,9 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             : "Give either 'key' or 'prefix', not both."),
         "file" => members with { Key = FileLimits.KeyOf(json.ReadText(FileText.ParsePath)) },
         "key" or "prefix" => members with { Key = json.ReadText(parseKey), IsPrefix = name == "prefix" },
+        "collection" => members with { Collection = json.ReadText() },
+        "queue" => members with { Queue = json.ReadText() },
+        "id" => members with { Id = json.ReadText() },
         "start" => members with { Start = json.ReadText(parseKey) },
         "end" => members with { End = json.ReadText(parseKey) },
         "value" or "text" when members.Value is not null => throw json.Error("The value is given twice. Give either 'value' or 'text'."),
@@ -277,9 +327,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         "contentType" => members with { ContentType = ReadContentType(json) },
         "ttl" or "expires" when members.Expiry is not null => throw json.Error("The expiry is given twice. Give either 'ttl' or 'expires'."),
         "ttl" => members with { Expiry = json.ReadText(parseTimeToLive) },
-        "expires" => json.ReadText(ValueText.ParseTime) is var end && end > WallTime.Zero
-            ? members with { Expiry = Expiry.At(end) }
-            : throw json.Error("The time must be after 1970-01-01T00:00:00Z."),
+        "expires" => members with { Expiry = ReadExpiryTime(json) },
         "lease" => members with { Lease = json.ReadText(ValueText.ParseLease) },
         "flags" or "wideFlags" when members.Flags is not null => throw json.Error("The flags are given twice. Give either 'flags' or 'wideFlags'."),
         "flags" or "wideFlags" => members with { Flags = json.ReadNumber(max: name == "flags" ? uint.MaxValue : ulong.MaxValue) },
@@ -291,9 +339,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         "min" => members with { Min = json.ReadInteger() },
         "max" => members with { Max = json.ReadInteger() },
         "op" => members with { Operator = json.ReadText(WireNames.ParseOperator) },
-        "keyspace" => json.ReadText() is { Length: >= 1 and <= MaxKeyspaceLength } keyspace
-            ? members with { Keyspace = keyspace }
-            : throw json.Error($"The name of a keyspace must have from 1 to {MaxKeyspaceLength} characters."),
+        "keyspace" => members with { Keyspace = ReadKeyspace(json) },
         "createRevision" or "revision" or "version" or "schema" or "holders" => members with { Number = json.ReadNumber() },
         _ => throw new UnreachableException($"The member '{name}' is declared, but is not read."),
     };
@@ -323,5 +369,5 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
     private record struct Members(
         StoreKey Key, bool IsPrefix, string? Keyspace, byte[]? Value, string? ContentType, Expiry? Expiry, LeaseId? Lease, ulong? Flags, string? Compared,
         CompareOperator Operator, ulong? Number, bool? Exists, int? Limit, bool? Counts, long By, long Min, long Max, StoreKey Start, StoreKey End,
-        KeyRange? Range);
+        KeyRange? Range, string? Collection, string? Queue, string? Id, StepRole Role);
 }

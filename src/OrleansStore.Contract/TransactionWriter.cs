@@ -68,7 +68,7 @@ internal static class TransactionWriter
     public static void WriteGuard(Utf8JsonWriter json, Guard guard)
     {
         json.WriteStartObject();
-        WriteKey(json, guard.Key, guard.Kind == GuardKind.CompareRange, guard.Range, guard.Keyspace);
+        WriteTarget(json, guard);
         var isCompare = guard.Kind is GuardKind.Compare or GuardKind.CompareRange;
         switch (guard.Kind)
         {
@@ -97,6 +97,22 @@ internal static class TransactionWriter
         json.WriteEndObject();
     }
 
+    private static void WriteTarget(Utf8JsonWriter json, Guard guard)
+    {
+        switch (guard.Role)
+        {
+            case StepRole.Document:
+                DocumentStepJson.WriteName(json, guard.Key, guard.Keyspace);
+                break;
+            case StepRole.Job:
+                JobStepJson.WriteName(json, guard);
+                break;
+            default:
+                WriteKey(json, guard.Key, guard.Kind == GuardKind.CompareRange, guard.Range, guard.Keyspace);
+                break;
+        }
+    }
+
     private static ReadOnlySpan<byte> NameOf(CompareField field) => field switch
     {
         CompareField.CreateRevision => "createRevision"u8,
@@ -109,12 +125,25 @@ internal static class TransactionWriter
 
     private static void WriteOperation(Utf8JsonWriter json, Operation step)
     {
-        if (step.Key.Namespace.BelongsToFiles)
+        switch (step)
         {
-            FileStepJson.Write(json, step.ToStep());
-            return;
+            case { Role: StepRole.Job }:
+                JobStepJson.Write(json, step);
+                break;
+            case { Role: StepRole.Document or StepRole.Patch }:
+                DocumentStepJson.Write(json, step);
+                break;
+            case { Key.Namespace.BelongsToFiles: true }:
+                FileStepJson.Write(json, step.ToStep());
+                break;
+            default:
+                WriteOnRecords(json, step);
+                break;
         }
+    }
 
+    private static void WriteOnRecords(Utf8JsonWriter json, Operation step)
+    {
         json.WriteStartObject();
         json.WriteStartObject(step.IsRead ? "get"u8 : step.IsDeletion ? "delete"u8 : step.Kind == OperationKind.Increment ? "increment"u8 : "put"u8);
         WriteKey(json, step.Key, step.Kind == OperationKind.GetRange, step.Range, step.Keyspace);
@@ -145,6 +174,12 @@ internal static class TransactionWriter
     {
         json.WriteBase64String("value"u8, put.Value.Span);
         WriteIfAny(json, "contentType"u8, put.ContentType.Length > 0 ? put.ContentType : null);
+        WriteMetadata(json, put);
+    }
+
+    /// <summary>Writes the expiry, the lease and the flags of a put, as far as it has them.</summary>
+    public static void WriteMetadata(Utf8JsonWriter json, Operation put)
+    {
         WriteExpiry(json, put.Expiry);
         WriteIfAny(json, "lease"u8, put.Owner is { } lease ? new LeaseId(lease.Id).ToString() : null);
         if (put.WideFlags != 0)

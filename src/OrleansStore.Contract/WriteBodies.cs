@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using OrleansStore.Contract.Collections;
 
@@ -23,9 +24,19 @@ internal sealed record TransactionAnswer(
 /// <param name="More">Whether the get has more records than <c>items</c> shows.</param>
 /// <param name="Compacted">Whether the transaction was a repetition, and the store no longer has the records that the get read.</param>
 /// <param name="Deleted">For the deletion of a range: the number of records that it removed.</param>
+/// <param name="Id">For <c>getDocument</c>: the id.</param>
+/// <param name="Revision">For <c>getDocument</c>: the revision of the document, or 0 if there is none.</param>
+/// <param name="Document">For <c>getDocument</c>: the JSON, or null if there is none. A record that is not a JSON object is in <c>items</c> instead.</param>
+/// <param name="Key">For <c>getDocument</c>: the key of its record, percent-encoded.</param>
+/// <param name="Expires">For <c>getDocument</c>: when it expires.</param>
+/// <param name="Lease">For <c>getDocument</c>: the lease that it is attached to.</param>
+/// <param name="Flags">For <c>getDocument</c>: the number that the application stored with it.</param>
+/// <param name="Added">For <c>enqueue</c>: false if a job with the same id was waiting.</param>
+/// <param name="Token">For <c>enqueue</c>: the token of the new job, or of the waiting one.</param>
 internal sealed record StepEntry(
     OperationOutcome? Outcome = null, long? Value = null, long? Count = null, IReadOnlyList<RecordEntry>? Items = null, bool More = false,
-    bool Compacted = false, long? Deleted = null);
+    bool Compacted = false, long? Deleted = null, string? Id = null, Revision? Revision = null, JsonElement? Document = null, StoreKey? Key = null,
+    WallTime? Expires = null, LeaseId? Lease = null, uint? Flags = null, bool? Added = null, string? Token = null);
 
 /// <summary>A record that a transaction read.</summary>
 /// <param name="Key">Its key, percent-encoded.</param>

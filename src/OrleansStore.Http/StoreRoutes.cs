@@ -35,6 +35,7 @@ internal static class StoreRoutes
         FileRoutes.Map(data with { Tag = "files" });
         MapTransactions(data with { Tag = "transactions" });
         CollectionRoutes.Map(data with { Tag = "collections" });
+        DocumentRoutes.Map(data with { Tag = "collections" });
         QueueRoutes.Map(data with { Tag = "queues" }, stopping);
         MapLocks(data with { Tag = "locks" });
         MapLeases(data with { Tag = "leases" });

@@ -39,6 +39,7 @@ internal static class UnusedHeaders
         var isHandled = operation switch
         {
             "putKey" or "incrementKey" or "deleteKey" or "deleteKeys" or "putKeyspace" or "putUser" or "putRole" => true,
+            "putDocument" or "patchDocument" or "deleteDocument" => true,
             "putFile" or "changeFile" or "deleteFile" or "deleteFiles" or "commitUpload" => true,
 
             // Deleting a keyspace that does not exist fails anyway.
@@ -57,7 +58,7 @@ internal static class UnusedHeaders
     // A caller that copies a record with its response headers would otherwise get a permanent record, or a file that was not verified.
     private static Problem? RefuseRecordHeaders(Exchange exchange, string operation)
     {
-        if (operation is not ("putKey" or "putFile" or "changeFile" or "putPart" or "commitUpload"))
+        if (operation is not ("putKey" or "putDocument" or "putFile" or "changeFile" or "putPart" or "commitUpload"))
         {
             return null;
         }
@@ -65,7 +66,7 @@ internal static class UnusedHeaders
         var query = exchange.Target.Query;
         return exchange.Headers.ContainsKey(HeaderNames.Lease) && !QueryParameters.Has(query, "lease") ? ResponseOnly(HeaderNames.Lease, "lease")
             : exchange.Headers.ContainsKey(HeaderNames.Expires) && !QueryParameters.Has(query, "ttl") ? ResponseOnly(HeaderNames.Expires, "ttl")
-            : operation == "putKey" ? null
+            : operation is "putKey" or "putDocument" ? null
             : exchange.Headers.ContainsKey(FileText.ChecksumHeader) && !QueryParameters.Has(query, "crc32c") ? ResponseOnly(FileText.ChecksumHeader, "crc32c")
             : exchange.Headers.ContainsKey(FileText.MetadataHeader) ? ResponseOnly(FileText.MetadataHeader, $"{FileText.MetadataParameterPrefix}NAME")
             : null;

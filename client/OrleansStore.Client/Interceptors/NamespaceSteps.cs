@@ -5,7 +5,7 @@ namespace OrleansStore.Client.Interceptors;
 /// <summary>Adds the prefix of a namespace to the guards, operations and range bounds of requests.</summary>
 internal static class NamespaceSteps
 {
-    public static Guard Qualify(this StoreNamespace space, Guard guard) => QualifyKey(space, guard).In(guard.Keyspace);
+    public static Guard Qualify(this StoreNamespace space, Guard guard) => QualifyKey(space, guard).In(guard.Keyspace).As(guard.Role);
 
     /// <summary>Removes the prefix from a guard on one key.</summary>
     public static Guard Strip(this StoreNamespace space, Guard guard) => WithKey(guard, space.Strip(guard.Key));

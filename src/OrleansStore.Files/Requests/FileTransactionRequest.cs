@@ -27,6 +27,9 @@ internal sealed class FileTransactionRequest(
     private readonly Dictionary<FileStep, (StoreFileInfo File, bool IsCommitted)> _uploads = new(ReferenceEqualityComparer.Instance);
     private readonly List<(StoreAction Action, StoreKey Name)> _names = [];
 
+    /// <summary>The request that the router has planned this transaction for. That request then also answers its repetitions.</summary>
+    public Intent? Intent { get; init; }
+
     public override string OperationName => "file-transaction";
 
     private bool ReadsFirst => steps.Any(static step => step is FileStep.Commit or FileStep.Move);
@@ -109,7 +112,7 @@ internal sealed class FileTransactionRequest(
             await LockRemoval.CancelAsync(scope, name, cancellationToken);
         }
 
-        var hasId = identity.Id != RequestId.None;
+        var hasId = identity.Id != RequestId.None && Intent is null;
         for (var attempt = 1; ; attempt++)
         {
             var plan = new FilePlan();
@@ -129,7 +132,7 @@ internal sealed class FileTransactionRequest(
                 throw;
             }
 
-            if (reply.Result.Status == WriteStatus.IdempotencyMismatch && ReadsFirst)
+            if (reply.Result.Status == WriteStatus.IdempotencyMismatch && ReadsFirst && Intent is null)
             {
                 // The attempts of one request differ in what they have read.
                 return await FindFirstAnswerAsync(scope, cancellationToken) ?? reply;
@@ -137,7 +140,9 @@ internal sealed class FileTransactionRequest(
 
             if (reply.Result is not { Status: WriteStatus.PreconditionFailed, FailedGuard: { } failed } || failed < guards.Length)
             {
-                return ForCaller(reply);
+                // The result of another plan, or of one bucket, cannot be divided between the caller's steps and the others.
+                var isForeign = Intent is not null && reply.Result.Operations.Length != steps.Length + plan.Steps.Count;
+                return isForeign ? reply with { Result = reply.Result with { Operations = [], Steps = [] } } : ForCaller(reply);
             }
 
             if (plan.FailureOf(failed - guards.Length) is var failure && (failure is not null || hasId || attempt == MaxAttempts))
@@ -159,7 +164,7 @@ internal sealed class FileTransactionRequest(
         var (first, second) = (await TranslateAsync(steps), otherwise.IsDefault ? default : await TranslateAsync(otherwise));
         try
         {
-            return new Transaction([.. guards, .. plan.Guards], [.. first, .. plan.Steps], second, maxValueBytes);
+            return new Transaction([.. guards, .. plan.Guards], [.. first, .. plan.Steps], second, maxValueBytes).WithPurpose(Intent, drains: false);
         }
         catch (ArgumentException mistake)
         {

@@ -9,9 +9,15 @@ internal sealed class GuardConverter : IConverter<Guard, GuardSurrogate>
     // The kind of a comparison with bounds.
     private const GuardKind BoundedCompare = (GuardKind)(0x80 | (int)GuardKind.CompareRange);
 
+    // The marks on the kind of a guard with a role, which release 0.9 refuses.
+    private const GuardKind OnDocument = (GuardKind)0x40;
+    private const GuardKind OnJob = (GuardKind)0x20;
+
     public Guard ConvertFromSurrogate(in GuardSurrogate surrogate) =>
         surrogate.Kind switch
         {
+            var kind when (kind & OnDocument) != 0 => ConvertFromSurrogate(surrogate with { Kind = kind & ~OnDocument }).ById(),
+            var kind when (kind & OnJob) != 0 => ConvertFromSurrogate(surrogate with { Kind = kind & ~OnJob }).As(StepRole.Job),
             GuardKind.Exists => Guard.Exists(surrogate.Key),
             GuardKind.NotExists => Guard.NotExists(surrogate.Key),
             GuardKind.RevisionIn => Guard.RevisionIn(surrogate.Key, RevisionsOf(surrogate)),
@@ -31,7 +37,13 @@ internal sealed class GuardConverter : IConverter<Guard, GuardSurrogate>
 
     public GuardSurrogate ConvertToSurrogate(in Guard value) => new()
     {
-        Kind = value.Range is null ? value.Kind : BoundedCompare,
+        Kind = value switch
+        {
+            { Range: not null } => BoundedCompare,
+            { Role: StepRole.Document } => value.Kind | OnDocument,
+            { Role: StepRole.Job } => value.Kind | OnJob,
+            _ => value.Kind,
+        },
         Key = value.Key,
         Revisions = [.. value.Revisions.Select(static revision => revision.Value)],
         Value = value.Value.AsArray(),

@@ -11,9 +11,14 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
     private const OperationKind BoundedGet = (OperationKind)(0x80 | (int)OperationKind.GetRange);
     private const OperationKind BoundedDelete = (OperationKind)(0x80 | (int)OperationKind.DeleteRange);
 
+    // The mark on the kind of a step with a role. Release 0.9 would ignore the role, but refuses such a kind.
+    private const OperationKind HasRole = (OperationKind)0x40;
+
     public Operation ConvertFromSurrogate(in OperationSurrogate surrogate) =>
         surrogate.Kind switch
         {
+            _ when (surrogate.Kind & HasRole) != 0 && (StepRole)surrogate.Role is StepRole.Document or StepRole.Patch or StepRole.Job =>
+                ConvertFromSurrogate(surrogate with { Kind = surrogate.Kind & ~HasRole }).As((StepRole)surrogate.Role),
             OperationKind.Put => Operation.Put(surrogate.Key, surrogate.Value, surrogate.ContentType, ExpiryOf(surrogate), OwnerOf(surrogate), surrogate.Flags),
             OperationKind.Delete => Operation.Delete(surrogate.Key),
             OperationKind.Lock => Operation.Lock(surrogate.Key, surrogate.Value, ExpiryOf(surrogate), surrogate.Flags),
@@ -33,6 +38,7 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
         {
             { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never } => ExpiringIncrement,
             { UpperFlags: > 0 } => throw new ArgumentException("Wide flags can only be written over HTTP.", nameof(value)),
+            { Role: not StepRole.Record } => value.Kind | HasRole,
             { Range: not null } => value.IsRead ? BoundedGet : BoundedDelete,
             _ => value.Kind,
         },
@@ -50,6 +56,7 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
         Max = value.Max,
         Start = value.Range?.Start.AsArray(),
         End = value.Range?.End.AsArray(),
+        Role = (byte)value.Role,
     };
 
     private static KeyRange RangeOf(in OperationSurrogate surrogate) => new(surrogate.Key.Namespace, surrogate.Start, surrogate.End);

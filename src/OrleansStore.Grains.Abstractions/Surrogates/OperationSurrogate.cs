@@ -48,4 +48,7 @@ internal struct OperationSurrogate
 
     [Id(14)]
     public byte[]? End;
+
+    [Id(15)]
+    public byte Role;
 }

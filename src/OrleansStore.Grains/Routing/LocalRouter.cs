@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using OrleansStore.Files.Requests;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
 using OrleansStore.Grains.Access;
@@ -7,6 +8,7 @@ using OrleansStore.Grains.Files;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Requests.Steps;
 using OrleansStore.Service.Tracing;
 using RequestContext = OrleansStore.Service.RequestContext;
 
@@ -57,8 +59,13 @@ internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCred
         return RunAsync(new GetRequest(key, terms.Consistency), timeout, terms, static reply => reply, NoRead);
     }
 
-    public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout) =>
-        RunAsync(new CommitRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
+    public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout)
+    {
+        var request = transaction is { HasRoles: true }
+            ? TransactionRequests.Of(transaction, callersId, trace: TraceParent.Current)
+            : new CommitRequest(transaction, callersId);
+        return RunAsync(request, timeout, Tracked, static reply => reply, NoWrite);
+    }
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
         RunAsync(PageRequestOf(request), timeout, terms: null, PageOf, NoPage);
@@ -229,11 +236,11 @@ internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCred
         try
         {
             span = StoreActivities.IsOn ? StartSpan() : null;
-            var (store, context) = await EnterAsync(request.OperationName ?? "lock-or-lease", timeout);
+            var (store, context) = await EnterAsync(request.OperationName ?? (request is StepRequest ? "write" : "lock-or-lease"), timeout);
             context = (terms is null ? context : WithTerms(context, terms)) with { Trace = span };
-            if (request is CommitRequest commit)
+            if (((request as CommitRequest)?.Transaction ?? (request as StepRequest)?.Transaction) is { } transaction)
             {
-                ValueSizes.Checked(commit.Transaction);
+                ValueSizes.Checked(transaction);
             }
 
             var (bucket, id, result) = translate(await store.ExecuteAsync(request, context, CancellationToken.None));

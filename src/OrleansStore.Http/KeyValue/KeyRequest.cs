@@ -46,12 +46,21 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
     /// <param name="kind">The operation on the key, or null for a read.</param>
     /// <param name="request">The parsed request, if the result is true.</param>
     /// <param name="problem">The problem, if the result is false.</param>
-    public static bool TryRead(RequestTarget target, OperationKind? kind, out KeyRequest request, [NotNullWhen(false)] out Problem? problem)
+    /// <param name="named">The key, if the path names it in another way.</param>
+    public static bool TryRead(
+        RequestTarget target, OperationKind? kind, out KeyRequest request, [NotNullWhen(false)] out Problem? problem, StoreKey named = default)
     {
         request = default;
+        var key = named;
         if (!QueryParameters.TryRead(target.Query, NamesOf(kind), out var parameters, out problem) ||
-            !TryReadKey(target.Path, parameters[0], out var key, out problem))
+            (named.IsDefault && !TryReadKey(target.Path, parameters[0], out key, out problem)))
         {
+            return false;
+        }
+
+        if (!named.IsDefault && parameters[0] is not null)
+        {
+            problem = Problem.BadRequest("The path names a document, so the request cannot have key64.");
             return false;
         }
 
@@ -80,13 +89,13 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
         LeaseId? lease = null;
         if (kind == OperationKind.Put && parameters[3] is { } id)
         {
-            if (!LeaseId.TryParse(id, out var named))
+            if (!LeaseId.TryParse(id, out var parsed))
             {
                 problem = Problem.BadRequest(LeaseTarget.Mistake);
                 return false;
             }
 
-            lease = named;
+            lease = parsed;
         }
 
         request = new KeyRequest(key, level.Consistency, expiry, held, lease) { Moment = moment, Level = level };

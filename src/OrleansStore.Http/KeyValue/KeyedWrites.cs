@@ -17,9 +17,10 @@ internal static class KeyedWrites
     }
 
     /// <summary>Responds with the reason why nothing changed. If a condition failed, the response has the ETag of the current record.</summary>
-    public static async Task RefuseAsync(Exchange exchange, StoreKey key, WriteResult result)
+    public static async Task RefuseAsync(Exchange exchange, StoreKey key, WriteResult result, bool isDocument = false)
     {
-        if (result.Status == WriteStatus.PreconditionFailed && await PresentRecord.FindRevisionAsync(exchange, key) is { Value: > 0 } present)
+        if (result.Status == WriteStatus.PreconditionFailed
+            && await (isDocument ? PresentRecord.FindDocumentRevisionAsync(exchange, key) : PresentRecord.FindRevisionAsync(exchange, key)) is { Value: > 0 } present)
         {
             exchange.Response.Headers.ETag = Texts.EntityTag(present);
         }

@@ -1,4 +1,5 @@
 using OrleansStore.Files.Requests;
+using OrleansStore.Indexes;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 
@@ -28,6 +29,13 @@ internal static class PresentRecord
             { Status: ReadStatus.NotFound } => Revision.None,
             _ => null,
         };
+    }
+
+    /// <summary>As <see cref="FindRevisionAsync"/>, for the document whose id has an escaped key.</summary>
+    public static async ValueTask<Revision?> FindDocumentRevisionAsync(Exchange exchange, StoreKey key, string? keyspace = null)
+    {
+        var revision = await FindRevisionAsync(exchange, key, keyspace);
+        return revision == Revision.None && DocumentIds.TwinOf(key) is { } literal ? await FindRevisionAsync(exchange, literal, keyspace) : revision;
     }
 
     /// <summary>Reads a key's record. The result is null or has a failure status if the read times out or is not authorized.</summary>

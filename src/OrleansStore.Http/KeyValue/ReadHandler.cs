@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Conditions;
 using OrleansStore.Http.Problems;
@@ -10,21 +11,27 @@ namespace OrleansStore.Http.KeyValue;
 /// <summary>GET and HEAD of a key.</summary>
 internal static class ReadHandler
 {
-    public static Task HandleAsync(Exchange exchange)
+    public static async Task HandleAsync(Exchange exchange)
     {
         if (!KeyRequest.TryRead(exchange.Target, kind: null, out var request, out var problem) ||
             !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
         {
-            return Reply.ProblemAsync(exchange, problem);
+            await Reply.ProblemAsync(exchange, problem);
+            return;
         }
 
         exchange.Use(request.Level);
-        return request.Moment.IsNow
-            ? AnswerPresentAsync(exchange, new GetRequest(request.Key, request.Consistency) { PrefersNearby = exchange.Prefers("read", "nearby") }, conditions)
-            : AnswerPastAsync(exchange, request, conditions);
+        (var record, problem) = await FindAsync(exchange, request);
+        await (record is null ? Reply.ProblemAsync(exchange, problem!) : AnswerAsync(exchange, record, conditions));
     }
 
-    private static async Task AnswerPresentAsync(Exchange exchange, GetRequest request, RequestConditions conditions)
+    /// <summary>Returns the record that a request names, or else the reason why there is none.</summary>
+    public static ValueTask<(StoreRecord? Record, Problem? Problem)> FindAsync(Exchange exchange, in KeyRequest request) => request.Moment.IsNow
+        ? FindPresentAsync(exchange, new GetRequest(request.Key, request.Consistency) { PrefersNearby = exchange.Prefers("read", "nearby") })
+        : FindPastAsync(exchange, request);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private static async ValueTask<(StoreRecord?, Problem?)> FindPresentAsync(Exchange exchange, GetRequest request)
     {
         var reply = await exchange.ExecuteAsync(request, isWrite: false);
         exchange.Identify(reply.Bucket, reply.RequestId);
@@ -34,28 +41,22 @@ internal static class ReadHandler
             exchange.Response.Headers[HeaderNames.AppliedIndex] = reply.Result.AppliedIndex.Value.ToString(CultureInfo.InvariantCulture);
         }
 
-        if (reply.Result is { Status: ReadStatus.Found, Record: { } record })
-        {
-            await AnswerAsync(exchange, record, conditions);
-        }
-        else
-        {
-            await Reply.ProblemAsync(exchange, ProblemDetails.Of(reply.Result.Status, reply.Result.RetryAfter, request.Consistency));
-        }
+        return reply.Result is { Status: ReadStatus.Found, Record: { } record }
+            ? (record, null)
+            : (null, ProblemDetails.Of(reply.Result.Status, reply.Result.RetryAfter, request.Consistency));
     }
 
-    /// <summary>Responds with a past version of the record, which it reads with a scan of this one key.</summary>
-    private static async Task AnswerPastAsync(Exchange exchange, KeyRequest request, RequestConditions conditions)
+    /// <summary>Reads a past version of the record with a scan of this one key.</summary>
+    private static async ValueTask<(StoreRecord?, Problem?)> FindPastAsync(Exchange exchange, KeyRequest request)
     {
         var key = KeyRange.Of(request.Key);
         var scan = new ScanRequest(key.Namespace, default, key.Start, key.End, limit: 1, consistency: request.Consistency) { Moment = request.Moment };
         var reply = await exchange.ExecuteAsync(new ScanPageRequest(scan), isWrite: false);
-        await (reply is { Status: ReadStatus.Found, Records: [var record] } ? AnswerAsync(exchange, record, conditions)
-            : reply.Status == ReadStatus.Found ? Reply.ProblemAsync(exchange, ProblemDetails.Of(ReadStatus.NotFound, retryAfter: null))
-            : Reply.ProblemAsync(exchange, ProblemDetails.Of(reply, request.Moment)));
+        return reply is { Status: ReadStatus.Found, Records: [var record] } ? (record, null)
+            : (null, reply.Status == ReadStatus.Found ? ProblemDetails.Of(ReadStatus.NotFound, retryAfter: null) : ProblemDetails.Of(reply, request.Moment));
     }
 
-    private static Task AnswerAsync(Exchange exchange, StoreRecord record, RequestConditions conditions)
+    public static Task AnswerAsync(Exchange exchange, StoreRecord record, RequestConditions conditions)
     {
         var headers = exchange.Response.Headers;
         var status = conditions.StatusOfRead(record.ModifyRevision);

@@ -53,7 +53,7 @@ internal static class WriteHandler
                 GuardsOf(request, conditions));
 
     // A client that does not know the release of the server sends the header, which older ones ignore.
-    private static Expiry ExpiryOf(Exchange exchange, in KeyRequest request) =>
+    public static Expiry ExpiryOf(Exchange exchange, in KeyRequest request) =>
         request is { Expiry.Kind: ExpiryKind.Never, Lease: null } && exchange.Prefers("ttl", "never") ? Expiry.Permanent : request.Expiry;
 
     private static ImmutableArray<Guard> GuardsOf(in KeyRequest request, RequestConditions conditions) =>

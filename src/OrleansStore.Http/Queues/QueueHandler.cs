@@ -26,8 +26,7 @@ internal sealed class QueueHandler(CancellationToken stopping)
             : QueueCall.ReadBody(action, await exchange.ReadBodyAsync(QueueLimits.MaxBodyBytesOf(action), hasIdentity: true));
         var call = new QueueCall(
             action, segments.Length > 1 ? KeyText.Decode(segments[1], "name") : "", body, segments.Length > 3 ? KeyText.Decode(segments[3], "id") : "");
-        var trace = exchange.Headers.TraceParent.ToString();
-        var request = QueueRequests.Of(call, exchange.Identity, ActivityContext.TryParse(trace, traceState: null, out _) ? trace : null);
+        var request = QueueRequests.Of(call, exchange.Identity, TraceOf(exchange));
         var answer = await (call.Wait > TimeSpan.Zero ? WaitAsync(exchange, request) : exchange.ExecuteAsync(request, isWrite: !call.IsRead));
         var json = QueueJson.Write(answer);
 
@@ -35,6 +34,10 @@ internal sealed class QueueHandler(CancellationToken stopping)
         exchange.Answer.Resize(json.Length, mayRefuse: call.IsRead);
         await Reply.BytesAsync(exchange, StatusCodes.Status200OK, Texts.Json, json);
     }
+
+    /// <summary>Returns the W3C trace parent that a new job keeps; null for none.</summary>
+    public static string? TraceOf(Exchange exchange) =>
+        exchange.Headers.TraceParent.ToString() is var trace && ActivityContext.TryParse(trace, traceState: null, out _) ? trace : null;
 
     private static QueueQuery ReadQuery(Exchange exchange, QueueAction action)
     {

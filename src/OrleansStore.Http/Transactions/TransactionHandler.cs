@@ -3,6 +3,7 @@ using OrleansStore.Files.Requests;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.KeyValue;
 using OrleansStore.Http.Problems;
+using OrleansStore.Http.Queues;
 using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Transactions;
@@ -15,9 +16,9 @@ internal static class TransactionHandler
         var options = exchange.Facade.Options;
         var body = await exchange.ReadBodyAsync(options.MaxJsonBodyBytes, hasIdentity: true);
         var parsed = new TransactionReader(options.MaxValueBytes, ValueText.ParseKey, ValueText.ParseTimeToLive).Read(body);
-        var reply = exchange.Remaining > TimeSpan.Zero
-            ? await exchange.ExecuteAsync(TransactionRequests.Of(parsed.Transaction.WithPreferences(exchange), exchange.Identity), isWrite: true)
-            : throw new ProblemException(BodyReader.TooSlow);
+        var trace = parsed.Transaction.HasRoles ? QueueHandler.TraceOf(exchange) : null;
+        var request = TransactionRequests.Of(parsed.Transaction.WithPreferences(exchange), exchange.Identity, options.MaxValueBytes, trace);
+        var reply = exchange.Remaining > TimeSpan.Zero ? await exchange.ExecuteAsync(request, isWrite: true) : throw new ProblemException(BodyReader.TooSlow);
         exchange.Identify(reply.Bucket, reply.RequestId);
 
         // A delete that found nothing is not a failure here. The outcome of each operation reports it.
@@ -35,7 +36,12 @@ internal static class TransactionHandler
         if (result.FailedGuard is >= 0 and int failed && failed < parsed.GuardPlaces.Length)
         {
             var guard = parsed.Transaction.Guards[failed];
-            var revision = await PresentRecord.FindRevisionAsync(exchange, guard.Key, guard.Keyspace);
+            var revision = guard.Role switch
+            {
+                StepRole.Document => await PresentRecord.FindDocumentRevisionAsync(exchange, guard.Key, guard.Keyspace),
+                StepRole.Job => null,
+                _ => await PresentRecord.FindRevisionAsync(exchange, guard.Key, guard.Keyspace),
+            };
             problem = problem with { FailedGuard = new(parsed.GuardPlaces[failed], PercentEncoding.Encode(guard.Key.Bytes.Span), revision) };
         }
 

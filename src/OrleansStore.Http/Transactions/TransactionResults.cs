@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Contract;
+using OrleansStore.Contract.Jobs;
 using OrleansStore.Http.Replies;
+using OrleansStore.Indexes;
 using OrleansStore.Service;
 
 namespace OrleansStore.Http.Transactions;
@@ -45,7 +47,17 @@ internal static class TransactionResults
         for (var i = 0; i < result.Operations.Length; i++)
         {
             stream.Writer.WriteStartObject();
-            if (!StepResult.IsGivenWith(result.Operations[i]))
+            var step = parsed.Transaction.BranchOf(result.Succeeded)[i];
+            if (step.Role == StepRole.Job && result.Operations[i] is OperationOutcome.Created or OperationOutcome.Waiting)
+            {
+                stream.Writer.WriteBoolean("added"u8, result.Operations[i] == OperationOutcome.Created);
+                stream.Writer.WriteString("token"u8, QueueKeys.TokenOf(result.Steps[i].Records[0].Key));
+            }
+            else if (step is { Role: StepRole.Document, IsRead: true })
+            {
+                await WriteDocumentAsync(stream, step.Key, result.Steps[i], hasMemory);
+            }
+            else if (!StepResult.IsGivenWith(result.Operations[i]))
             {
                 stream.Writer.WriteString("outcome"u8, WireNames.Of(result.Operations[i]));
             }
@@ -60,6 +72,46 @@ internal static class TransactionResults
         stream.Writer.WriteEndArray();
         stream.Writer.WriteEndObject();
         await stream.CompleteAsync();
+    }
+
+    private static async ValueTask WriteDocumentAsync(JsonStream stream, StoreKey key, StepResult step, bool hasMemory)
+    {
+        var (json, record) = (stream.Writer, step.Records.FirstOrDefault());
+        json.WriteString("id"u8, DocumentIds.Of(key));
+        if (step.IsCompacted || step.HasMore || (record is not null && !(hasMemory && IsObject(record))))
+        {
+            await WriteStepAsync(stream, OperationOutcome.Read, step, hasMemory);
+            return;
+        }
+
+        json.WriteNumber("revision"u8, record?.ModifyRevision.Value ?? 0);
+        if (record is null)
+        {
+            json.WriteNull("document"u8);
+            return;
+        }
+
+        json.WriteString("key"u8, PercentEncoding.Encode(record.Key.Bytes.Span));
+        TransactionWriter.WriteIfAny(json, "expires"u8, record.ExpiresAt?.ToString());
+        TransactionWriter.WriteIfAny(json, "lease"u8, record.Owner is { Kind: RecordOwnerKind.Lease } owner ? new LeaseId(owner.Id).ToString() : null);
+        if (record.Flags != 0)
+        {
+            json.WriteNumber("flags"u8, record.Flags);
+        }
+
+        json.WritePropertyName("document"u8);
+        json.WriteRawValue(Utf8Text.WithoutMark(record.Value.Span), skipInputValidation: true);
+        if (stream.IsFull)
+        {
+            await stream.FlushAsync();
+        }
+    }
+
+    // A record may have been put before its collection existed.
+    private static bool IsObject(StoreRecord record)
+    {
+        using var document = DocumentJson.TryParse(record.Value);
+        return document is not null;
     }
 
     private static async ValueTask WriteStepAsync(JsonStream stream, OperationOutcome outcome, StepResult step, bool hasMemory)

@@ -154,6 +154,8 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     {
         switch (guard.Kind)
         {
+            case var _ when guard.Role == StepRole.Planned:
+                break;
             case GuardKind.HoldsLock:
                 access.HeldLock(guard.Key);
                 break;
@@ -168,6 +170,11 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
 
     private static void RequireAccess(AccessCheck access, Operation step)
     {
+        if (step.Role == StepRole.Planned)
+        {
+            return;
+        }
+
         if (!step.IsRead && step.Key.Namespace == NamespaceId.System && !LockToken.IsPlace(step.Key) && !LeaseId.IsLease(step.Key))
         {
             access.ChangeSystemRecord();

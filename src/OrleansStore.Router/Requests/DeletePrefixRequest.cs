@@ -60,8 +60,11 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
         }
     }
 
-    public override ValueTask<PrefixDeletionResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        router.Deleter.DeleteAsync(deletion, context, cancellationToken);
+    public override ValueTask<PrefixDeletionResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
+    {
+        router.Schemas.Clear();
+        return router.Deleter.DeleteAsync(deletion, context, cancellationToken);
+    }
 
     public override string StatusOf(PrefixDeletionResult result) => result.Status.ToString();
 

@@ -1,5 +1,6 @@
 using OrleansStore.Contract.Jobs;
 using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests.Steps;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Jobs;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -35,10 +36,13 @@ internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallT
         access.Record(StoreAction.SettleOutcome, key);
     }
 
-    public override ValueTask<StoreReply<OutcomeResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        QueueKeys.NameOf(key) is { } queue
+    public override async ValueTask<StoreReply<OutcomeResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
+    {
+        var reply = await (QueueKeys.NameOf(key) is { } queue
             ? SettleInQueueAsync(router, new QueueKeys(queue), context, cancellationToken)
-            : router.BucketWriter.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
+            : router.BucketWriter.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken));
+        return reply with { Result = QueueIntent.Explain(StepNote.Explain(reply.Result)) };
+    }
 
     public override StoreReply<OutcomeResult> Mask(StoreReply<OutcomeResult> result, KeyspaceRouter router, in RequestContext context) =>
         result.Result.Result is { Refusal: not null } refused
@@ -70,6 +74,6 @@ internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallT
             outcome = new OutcomeResult(OutcomeStatus.Expired);
         }
 
-        return reply with { Result = QueueIntent.Explain(outcome) };
+        return reply with { Result = outcome };
     }
 }

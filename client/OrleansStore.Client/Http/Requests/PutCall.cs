@@ -44,7 +44,7 @@ internal sealed class PutCall : WriteCall
     /// <summary>Creates the call for a transaction; null if a plain put with a header cannot express it.</summary>
     public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket)
     {
-        if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.UsesFiles
+        if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.UsesFiles || transaction.HasRoles
             || transaction.Operations is not [{ Kind: OperationKind.Put, WideFlags: 0 } put])
         {
             return null;

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Runtime.InteropServices;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Retries;
 using OrleansStore.Contract;
+using OrleansStore.Contract.Jobs;
 
 namespace OrleansStore.Client.Http.Requests;
 
@@ -17,7 +19,8 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
     // A step on a file may copy bytes, which takes long.
     public override bool IsMultiplexed => !transaction.UsesFiles;
 
-    public override StoreKey? LeaderKey => transaction is { UsesFiles: false, NamesKeyspaces: false, AllOperations: [var first, ..] } ? first.Key : null;
+    public override StoreKey? LeaderKey =>
+        transaction is { UsesFiles: false, NamesKeyspaces: false, AllOperations: [{ Role: not StepRole.Job } first, ..] } ? first.Key : null;
 
     public override void End(bool mayBeInUse)
     {
@@ -36,7 +39,9 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
     protected override async ValueTask<WriteOutcome?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
-        var answer = ContractJson.Read<TransactionAnswer>(body.Span);
+
+        // A document may be nested more deeply than other answers.
+        var answer = transaction.HasRoles ? QueueJson.Read<TransactionAnswer>(body.Span) : ContractJson.Read<TransactionAnswer>(body.Span);
         var succeeded = answer.Succeeded ?? true;
         var outcomes = answer.Results?.Select(OutcomeOf).ToImmutableArray();
         return outcomes is { } all && all.Length == (succeeded ? transaction.Operations : transaction.Otherwise).Length
@@ -51,9 +56,10 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
     private static OperationOutcome OutcomeOf(StepEntry step) => step switch
     {
         { Outcome: { } outcome } => outcome,
+        { Added: { } added } => added ? OperationOutcome.Created : OperationOutcome.Waiting,
         { Value: not null } => OperationOutcome.Incremented,
         { Deleted: not null } => OperationOutcome.RangeDeleted,
-        { Items: not null } or { Count: not null } or { Compacted: true } => OperationOutcome.Read,
+        { Items: not null } or { Count: not null } or { Compacted: true } or { Id: not null } => OperationOutcome.Read,
         _ => throw new FormatException("The response has a step without a result."),
     };
 
@@ -61,11 +67,20 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
         ? default
         : new()
         {
-            Items = [.. (step.Items ?? []).Select(ToItem)],
+            Items = step is { Document: not null, Key: not null } ? [ToDocument(step)] : [.. (step.Items ?? []).Select(ToItem)],
             Number = step.Value ?? step.Count ?? step.Deleted,
             HasMore = step.More,
             IsCompacted = step.Compacted,
         };
+
+    private static StoreItem ToDocument(StepEntry step)
+    {
+        var value = JsonMarshal.GetRawUtf8Value(step.Document!.Value).ToArray();
+        return new(step.Key!.Value, step.Revision ?? default, value, value.Length, DocumentStepJson.ContentType)
+        {
+            ExpiresAt = step.Expires?.ToOffset(), Lease = step.Lease, WideFlags = step.Flags ?? 0,
+        };
+    }
 
     private static StoreItem ToItem(RecordEntry item) => item.Value.Length == item.Size
         ? new(item.Key, item.Revision, item.Value, item.Size, item.ContentType)

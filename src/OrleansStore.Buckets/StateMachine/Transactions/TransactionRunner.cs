@@ -182,7 +182,10 @@ internal sealed class TransactionRunner(
     private WriteResult ReplayReads(Transaction transaction, WriteResult answer)
     {
         var branch = transaction.BranchOf(answer.Succeeded);
-        if (answer.Operations.Length != branch.Length || !answer.Operations.Contains(OperationOutcome.Read))
+
+        // The repetition of a request with an intent may have other steps.
+        if (answer.Operations.Length != branch.Length || !answer.Operations.Contains(OperationOutcome.Read)
+            || (transaction.Intent is not null && branch.Zip(answer.Operations).Any(static each => each.First.IsRead != (each.Second == OperationOutcome.Read))))
         {
             return answer;
         }

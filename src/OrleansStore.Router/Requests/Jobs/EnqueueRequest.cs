@@ -11,7 +11,7 @@ internal sealed class EnqueueRequest(QueueCall call, RequestIdentity identity, s
         var body = (EnqueueBody)Call.Body;
         var now = await steps.ReadClockAsync();
         var value = QueueLimits.CheckValue(body.Value);
-        var due = DueOf(body.Delay, body.At, now);
+        var due = JobChanges.DueOf(body.Delay, body.At, now);
         return (await DecideAsync<EnqueueAnswer>(
             steps, key: null, PlanAsync, () => (Router.Queues.CreateKey(Keys.Waiting, due, NewToken), new(Added: true, NewToken))))!;
 

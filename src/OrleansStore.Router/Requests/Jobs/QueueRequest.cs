@@ -54,10 +54,13 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
     public sealed override void RequireAccess(AccessCheck access)
     {
         access.OwnId(identity.Id);
-        access.Records(StoreAction.Scan, NamespaceId.Default, Keys.All);
-        if (!call.IsRead)
+        if (call.IsRead)
         {
-            access.Records(StoreAction.DeleteRange, NamespaceId.Default, Keys.All);
+            access.Records(StoreAction.Scan, NamespaceId.Default, Keys.All);
+        }
+        else
+        {
+            access.Queue(Keys.All, onlyEnqueues: call.Body is EnqueueBody { Id: null });
         }
     }
 
@@ -153,13 +156,6 @@ internal abstract class QueueRequest(QueueCall call, RequestIdentity identity) :
     protected byte[]? PositionOf(string cursor, byte[] prefix) => Base64Url.IsValid(cursor)
         && (byte[])[.. Keys.All, .. Base64Url.DecodeFromChars(cursor)] is { Length: <= StoreLimits.MaxKeyBytes + 1 } position
         && position.AsSpan().StartsWith(prefix) ? position : null;
-
-    /// <summary>Returns the time that a delay or a time in a body names. A time in the past means now.</summary>
-    protected static WallTime DueOf(TimeSpan? delay, WallTime? at, WallTime now) =>
-        delay is not null && at is not null ? throw Invalid("Give either 'delay' or 'at'.")
-        : at - now > StoreLimits.MaxTimeToLive ? throw Invalid("A job can be delayed by at most 100 years.")
-        : at > now ? at.Value
-        : now + (delay ?? TimeSpan.Zero);
 
     protected static string CheckId(string id) => LayerName.IsId(id) ? id : throw Invalid(LayerName.InvalidId);
 

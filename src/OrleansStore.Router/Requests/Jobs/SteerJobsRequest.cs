@@ -19,7 +19,7 @@ internal sealed class SteerJobsRequest(QueueCall call, RequestIdentity identity)
             throw Invalid("Rescheduling needs 'delay' or 'at', and no other request takes them.");
         }
 
-        var due = DueOf(Body.Delay, Body.At, now);
+        var due = JobChanges.DueOf(Body.Delay, Body.At, now);
         return await (Body switch
         {
             { Key: { } key, Id: null, State: null, Through: null } => SteerAsync(steps, CheckKey(key), () => steps.ReadAsync(key), due),

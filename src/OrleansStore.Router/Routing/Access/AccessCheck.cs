@@ -108,6 +108,19 @@ internal readonly ref struct AccessCheck
     /// <summary>Requires a right for all keys of a range.</summary>
     public void Records(StoreAction action, KeyRange range) => Records(action, range.Namespace, range.CommonPrefix, range.Start, range.End);
 
+    /// <summary>Requires the rights to change the jobs of a queue.</summary>
+    /// <param name="keys">The prefix of all keys of the queue.</param>
+    /// <param name="onlyEnqueues">Whether the request only adds a job without an id, which reveals nothing about other jobs.</param>
+    public void Queue(ReadOnlyMemory<byte> keys, bool onlyEnqueues)
+    {
+        if (!onlyEnqueues)
+        {
+            Records(StoreAction.Scan, NamespaceId.Default, keys);
+        }
+
+        Records(StoreAction.DeleteRange, NamespaceId.Default, keys);
+    }
+
     /// <summary>Requires for the path of a file the right that the key with the same bytes needs.</summary>
     public void File(StoreAction action, StoreKey name) => Record(action, new StoreKey(NamespaceId.Default, name.Bytes));
 

@@ -43,6 +43,13 @@ internal static class JobChanges
         return (reservation, null);
     }
 
+    /// <summary>Returns the time that a delay or a time in a body names. A time in the past means now.</summary>
+    public static WallTime DueOf(TimeSpan? delay, WallTime? at, WallTime now) =>
+        delay is not null && at is not null ? throw new StoreException(ErrorCode.BadRequest, "Give either 'delay' or 'at'.")
+        : at - now > StoreLimits.MaxTimeToLive ? throw new StoreException(ErrorCode.BadRequest, "A job can be delayed by at most 100 years.")
+        : at > now ? at.Value
+        : now + (delay ?? TimeSpan.Zero);
+
     public static Guard Unchanged(StoreKey key, StoreRecord? record) => record is null ? Guard.NotExists(key) : Guard.RevisionIn(key, record.ModifyRevision);
 
     /// <summary>Moves a job to a state. A record that is not a job can only be dead.</summary>

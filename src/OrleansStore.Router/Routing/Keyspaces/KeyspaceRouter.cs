@@ -92,6 +92,8 @@ internal sealed class KeyspaceRouter
 
     public KeyspaceIndexes Indexes { get; }
 
+    public RecentSchemas Schemas { get; } = new();
+
     public KeyspaceQueues Queues { get; }
 
     public QueueRegistry QueueNames { get; }

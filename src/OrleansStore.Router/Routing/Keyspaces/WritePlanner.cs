@@ -38,7 +38,8 @@ internal static class WritePlanner
     /// <summary>Plans a transaction whose steps, or whose locks, may be in other keyspaces.</summary>
     private static async ValueTask<WritePlan> PlanWithKeyspacesAsync(KeyspaceRouter entry, Transaction transaction, CancellationToken cancellationToken)
     {
-        transaction = await entry.Locks.LocateLocksAsync(transaction, cancellationToken);
+        var (intent, drains) = (transaction.Intent, transaction.Drains);
+        transaction = (await entry.Locks.LocateLocksAsync(transaction, cancellationToken)).WithPurpose(intent, drains);
         if (!transaction.NamesKeyspaces)
         {
             return PlanInKeyspace(entry, transaction);
@@ -55,7 +56,7 @@ internal static class WritePlanner
             .Select(router => (Router: router, Steps: SelectSteps(transaction, name => RouterOf(name) == router))).ToArray();
         if (parts is [var only])
         {
-            return await PlanAsync(only.Router, only.Steps, cancellationToken);
+            return await PlanAsync(only.Router, only.Steps.WithPurpose(intent, drains), cancellationToken);
         }
 
         foreach (var (router, steps) in parts)
