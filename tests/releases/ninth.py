@@ -246,7 +246,7 @@ def check_users():
         if ORIGINAL:
             call('DELETE', f'{space(name)}/leases/{facts["leases"][name]}'); del users['leased']
             wait(lambda: send('GET', space(name) + '/kv/users/@doc/leased')[0] == 404)
-        changes = {'u042': user(2001), 'u008': user(2002), 'a': user(42), 'b': user(14), 'c': user(15), 'd': user(36)} | ({'e': user(501)} if ORIGINAL else {})
+        changes = {'u042': user(2001) | {'$version': 3}, 'u008': user(2002), 'a': user(42), 'b': user(14), 'c': user(15), 'd': user(36)} | ({'e': user(501)} if ORIGINAL else {})
         for id, document in changes.items(): same(f'put of {id} in {name}', put(id, document), ['accepted'])
         call('POST', path + '/indexes/failed/rebuild'); same(f'rebuild in {name}', states(path)['failed'], 'ready')
         query_users(name, users | changes)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Client;
 using OrleansStore.Client.Pipeline;
+using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents.Calls;
 
@@ -40,7 +41,8 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
         var schema = await collection.DeclareAsync(prefersNearby: false, cancellationToken).ConfigureAwait(false);
         var puts = all.ConvertAll(each => PutOf(each.Key, each.Value, timeToLive, schema));
         await (schema.HasUniqueVersions ? collection.RequireCompatibleAsync(cancellationToken) : default).ConfigureAwait(false);
-        var results = await collection.Store.TryPutManyAsync(puts, options: null, cancellationToken).ConfigureAwait(false);
+        var results = await collection.Store.TryPutManyAsync(await LocateAsync(puts, cancellationToken).ConfigureAwait(false), null, cancellationToken)
+            .ConfigureAwait(false);
         var named = results.Select((result, i) =>
             (result.Error is { } error && collection.Explain(error) is UniqueIndexException unique ? new PutResult(unique) : result)
                 .WithKey(StoreKey.FromText(all[i].Key)));
@@ -55,10 +57,10 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
             throw new ArgumentException($"One call deletes at most {PutManyExtensions.MaxPuts} documents.", nameof(ids));
         }
 
-        // An invalid id must stop the call before it deletes anything.
+        // An invalid id must stop the call before it deletes anything. The store may need two operations for one id.
         var (keys, space) = (all.ConvertAll(collection.Keys.Document), StorePlace.Of(collection.Store).Namespace);
         var groups = keys.Distinct().GroupBy(key => KeyPlacement.BucketOf((space?.Qualify(key) ?? key).Bytes.Span, DeletionGroups))
-            .SelectMany(static group => group.Chunk(StoreLimits.MaxOperations));
+            .SelectMany(static group => group.Chunk(StoreLimits.MaxOperations / 2));
         await ForEachAsync(
             groups, async (group, stop) =>
             {
@@ -69,9 +71,27 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
         return deleted;
     }
 
+    /// <summary>Moves the puts of documents that have their literal keys there, because a batch names records.</summary>
+    private async ValueTask<List<Operation>> LocateAsync(List<Operation> puts, CancellationToken cancellationToken)
+    {
+        var literals = puts.Select(static put => DocumentIds.TwinOf(put.Key)).OfType<StoreKey>().ToList();
+        var stored = literals.Count == 0 ? [] : await collection.Store.GetManyAsync(literals, StoredCollection.Latest, cancellationToken).ConfigureAwait(false);
+        foreach (var literal in stored.OfType<StoreItem>().Select(static item => item.Key))
+        {
+            var escaped = DocumentIds.TwinOf(literal) ?? collection.Keys.Document(DocumentIds.Of(literal));
+            if (await collection.Store.GetAsync(escaped, StoredCollection.Latest, cancellationToken).ConfigureAwait(false) is null)
+            {
+                var index = puts.FindIndex(put => put.Key == escaped);
+                puts[index] = puts[index].WithKey(literal);
+            }
+        }
+
+        return puts;
+    }
+
     private async ValueTask<int> DeleteTogetherAsync(StoreKey[] keys, CancellationToken cancellationToken)
     {
-        var transaction = new Transaction([], [.. keys.Select(static key => Operation.Delete(key))]);
+        var transaction = new Transaction([], [.. keys.Select(static key => Operation.Delete(key).ById())]);
         for (var lost = 0; lost < MaxLostWrites; lost++)
         {
             if (await CommitAsync(transaction, cancellationToken).ConfigureAwait(false) is { } outcome)
@@ -97,8 +117,10 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
             var schema = collection.Schema;
             var write = create(schema);
             await CheckGainsAsync(write, held: [], schema, cancellationToken).ConfigureAwait(false);
-            var (conditions, isPut) = (condition.ToGuards(write.Key), write.Kind == OperationKind.Put);
-            var transaction = new Transaction(isPut ? [schema.GuardFor(write.Key), .. conditions] : conditions, [write], StoreLimits.MaxValueBytes);
+            var conditions = ImmutableArray.CreateRange(condition.ToGuards(write.Key), static guard => guard.ById());
+            var isPut = write.Kind == OperationKind.Put;
+            var transaction = new Transaction(
+                isPut ? [schema.GuardFor(write.Key), .. conditions] : conditions, [write.ById()], StoreLimits.MaxValueBytes);
             switch (await CommitAsync(transaction, cancellationToken).ConfigureAwait(false))
             {
                 case WriteOutcome.Applied applied:
@@ -137,6 +159,10 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
         catch (StoreException refusal) when (collection.Explain(refusal) is { } explained)
         {
             throw explained;
+        }
+        catch (StoreException refusal) when (refusal.Code == ErrorCode.BadRequest)
+        {
+            throw new ArgumentException(refusal.Message, refusal);
         }
     }
 }

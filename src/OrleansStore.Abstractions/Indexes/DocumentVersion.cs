@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 
 namespace OrleansStore.Indexes;
@@ -32,4 +33,26 @@ internal readonly record struct DocumentVersion(int Number, int CompatibleWith)
 
     /// <summary>Whether a program of this version may read a document. It upgrades an older one, and a newer one must allow it.</summary>
     public bool MayRead(DocumentVersion document) => document.CompatibleWith <= Number;
+
+    /// <summary>Requires that a program of this version may read some documents.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.PreconditionFailed"/>: one is newer, and does not allow that.</exception>
+    public void RequireReadable(ImmutableArray<StoreRecord> documents) => (this with { CompatibleWith = 1 }).RequireCompatible(documents);
+
+    /// <summary>Requires that indexes have the same values for some documents as a program of this version reads from them.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.PreconditionFailed"/>: one has an incompatible version.</exception>
+    public void RequireCompatible(ImmutableArray<StoreRecord> documents)
+    {
+        foreach (var record in documents)
+        {
+            using var json = MayBeStatedIn(record.Value.Span) ? DocumentJson.TryParse(record.Value) : null;
+            var version = json is null ? new(1, 1) : Of(json.RootElement);
+            if (Math.Max(version.Number, 1) < CompatibleWith || !MayRead(version))
+            {
+                throw new StoreException(
+                    ErrorCode.PreconditionFailed,
+                    $"The document '{DocumentIds.Of(record.Key)}' has version {version.Number}, which is not compatible with version {Number} of this program. "
+                    + "Stop the older programs, and rewrite the documents with MigrateAsync in the newest one.");
+            }
+        }
+    }
 }

@@ -8,6 +8,8 @@ namespace OrleansStore.Contract.Collections;
 /// GET    /v1/collections/{name}?nearby=true                                     → CollectionStatus
 /// PUT    /v1/collections/{name}?nearby=true                   CollectionChange  → CollectionStatus
 /// POST   /v1/collections/{name}/query                         IndexQuery        → IndexPage; also on a multiplexed connection
+/// GET    /v1/collections/{name}/documents?cursor=&amp;limit=                        → DocumentsAnswer
+/// POST   /v1/collections/{name}/documents                     PutDocumentsBody  → PutDocumentsAnswer
 /// PUT    /v1/collections/{name}/indexes/{index}               IndexDefinition   → IndexAnswer
 /// GET    /v1/collections/{name}/indexes/{index}                                 → IndexAnswer
 /// DELETE /v1/collections/{name}/indexes/{index}                                 → IndexAnswer
@@ -20,6 +22,7 @@ internal static class CollectionPaths
 {
     public const string Root = "/v1/collections";
     public const string QuerySuffix = "/query";
+    public const string DocumentsSuffix = "/documents";
 
     /// <summary>The longest body of a request.</summary>
     public const int MaxBodyBytes = 256 * 1024;

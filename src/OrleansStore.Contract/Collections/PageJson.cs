@@ -17,7 +17,7 @@ internal static class PageJson
         writer.WriteStartArray("items"u8);
     }
 
-    /// <summary>Writes a document that has an entry in an index. Its bucket has therefore checked that it is JSON.</summary>
+    /// <summary>Writes a document whose value is known to be JSON, as that of every entry in an index is.</summary>
     public static void WriteDocument(Utf8JsonWriter writer, StoreRecord record)
     {
         var key = record.Key.Bytes.Span;

@@ -64,6 +64,15 @@ internal sealed class PutManyHandler(Exchange exchange, PutBatch batch)
             return;
         }
 
+        // The caller's id names one write of each bucket, so only a batch without one can try the other documents again itself.
+        if (problem is null && reply.Result.Refusal is not null && indexes.Length > 1 && exchange.Identity.Id == RequestId.None)
+        {
+            var (first, second) = (indexes[..(indexes.Length / 2)], indexes[(indexes.Length / 2)..]);
+            await PutAsync(steps, first, Combine(first));
+            await PutAsync(steps, second, Combine(second));
+            return;
+        }
+
         Record(indexes, reply, problem);
         if (problem is null && reply.Result.Status == WriteStatus.IdempotencyMismatch)
         {

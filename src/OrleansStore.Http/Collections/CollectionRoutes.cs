@@ -7,7 +7,7 @@ using static OrleansStore.Http.Problems.ProblemTypes;
 
 namespace OrleansStore.Http.Collections;
 
-/// <summary>The operations on collections and their indexes. Documents are written like all other records.</summary>
+/// <summary>The operations on collections and their indexes.</summary>
 internal static class CollectionRoutes
 {
     private const string Collection = $"{CollectionPaths.Root}/{{name}}";
@@ -34,6 +34,11 @@ internal static class CollectionRoutes
         api.Post(Collection + CollectionPaths.QuerySuffix, "queryIndex", QueryHandler.HandleAsync, "Finds or counts documents through an index.")
             .WithDescription("By default a query sees all acknowledged writes, but over several buckets it is not a snapshot.")
             .With([Name, .. ReadLevels, PositionHeader]).Body(typeof(QueryBody)).Returns<QueryAnswer>().Fails(IndexNotReady, PreconditionFailed);
+        api.Get(Collection + CollectionPaths.DocumentsSuffix, "listDocuments", DocumentListHandler.HandleAsync, "Lists documents in the order of their ids.")
+            .With([Name, Limit, Cursor, ReaderVersion.Description, .. ReadLevels, PositionHeader]).Returns<DocumentsAnswer>().Fails(PreconditionFailed);
+        api.Post(Collection + CollectionPaths.DocumentsSuffix, "putDocuments", DocumentBatchHandler.HandleAsync, "Puts many documents, with a result for each.")
+            .WithDescription("The batch is not atomic. A repetition with the same idempotency key applies no document twice.")
+            .With(Name, Idempotency[0], PositionHeader).Body(typeof(PutDocumentsBody)).Returns<PutDocumentsAnswer>();
         api.Get(Index, "getIndex", CollectionHandler.ReadIndexAsync, "Shows an index and its state.")
             .With(Name, IndexName).Returns<IndexAnswer>().Fails(PreconditionFailed, IndexNotReady);
         api.Put(Index, "putIndex", CollectionHandler.DeclareAsync, "Creates an index, and its collection if necessary.")

@@ -18,6 +18,7 @@ internal static class DocumentHandler
     public static async Task ReadAsync(Exchange exchange)
     {
         var (request, conditions) = ReadTarget(exchange, kind: null);
+        var version = ReaderVersion.Read(QueryParameters.Find(exchange.Target.Query, ReaderVersion.Parameter));
         exchange.Use(request.Level);
         var (record, problem) = await ReadHandler.FindAsync(exchange, request);
         if (problem?.Type == ProblemTypes.NotFound && DocumentIds.TwinOf(request.Key) is { } literal)
@@ -25,6 +26,7 @@ internal static class DocumentHandler
             (record, problem) = await ReadHandler.FindAsync(exchange, request with { Key = literal });
         }
 
+        version?.RequireReadable(record is null ? [] : [record]);
         await (record is not null ? ReadHandler.AnswerAsync(exchange, record with { ContentType = Texts.Json }, conditions)
             : Reply.ProblemAsync(exchange, problem!.Type == ProblemTypes.NotFound ? Missing(request.Key) : problem));
     }

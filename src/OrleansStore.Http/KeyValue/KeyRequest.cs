@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Contract;
+using OrleansStore.Http.Collections;
 using OrleansStore.Http.Leases;
 using OrleansStore.Http.Locks;
 using OrleansStore.Http.Problems;
@@ -29,6 +30,7 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
 
     private static readonly string[] ReadNames =
         [Base64Parameter, ConsistencyText.Parameter, MomentText.RevisionParameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
+    private static readonly string[] DocumentReadNames = [.. ReadNames, ReaderVersion.Parameter];
     private static readonly string[] PutNames = [Base64Parameter, LockTarget.TokenParameter, TimeToLiveParameter, LeaseTarget.Parameter];
     private static readonly string[] DeleteNames = [Base64Parameter, LockTarget.TokenParameter];
 
@@ -52,7 +54,8 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
     {
         request = default;
         var key = named;
-        if (!QueryParameters.TryRead(target.Query, NamesOf(kind), out var parameters, out problem) ||
+        var names = kind is null && !named.IsDefault ? DocumentReadNames : NamesOf(kind);
+        if (!QueryParameters.TryRead(target.Query, names, out var parameters, out problem) ||
             (named.IsDefault && !TryReadKey(target.Path, parameters[0], out key, out problem)))
         {
             return false;

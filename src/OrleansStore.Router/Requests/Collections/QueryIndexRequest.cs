@@ -27,6 +27,13 @@ internal sealed class QueryIndexRequest(string name, IndexQuery query) : Collect
     protected override async ValueTask<IndexPage> RunAsync(CancellationToken cancellationToken)
     {
         Validate();
+        var page = await ReadAsync(cancellationToken);
+        query.Version?.RequireCompatible(page.Documents);
+        return page;
+    }
+
+    private async ValueTask<IndexPage> ReadAsync(CancellationToken cancellationToken)
+    {
         if (Router.Indexes.FindReady(Name, query.Index) is { } known && (known.Versions is not null || query.Version?.Number is not > 1)
             && TryPlan(known.Build) is { } plan && await TryRunAsync(plan, known.Versions, cancellationToken) is { } page)
         {
@@ -106,7 +113,7 @@ internal sealed class QueryIndexRequest(string name, IndexQuery query) : Collect
             return await TryReadAsync(plan, plan.Scan with { ExpectsNoVersions = query.Version is not null }, cancellationToken);
         }
 
-        // A document that stays unchanged during the query is seen whenever the check runs, and the reader checks each result itself.
+        // A document that stays unchanged during the query is seen whenever the check runs, and the results are checked afterwards.
         var check = new VersionCheck(Name, versions, reader, FindLastAsync).TryRunAsync();
         var page = TryReadAsync(plan, plan.Scan, cancellationToken).AsTask();
         await Task.WhenAll(check, page);

@@ -30,20 +30,7 @@ internal sealed class VersionCheck(string name, IndexBuild build, DocumentVersio
         var collection = CollectionName.Encode(name);
         var range = new ConditionEncoder(DocumentVersion.Index.Members[0]).RangeOf(versions, IndexLimits.MaxValueBytes);
         var page = await findLastAsync(new IndexScan(IndexScanKind.Documents, collection, build.Id, build.Values) { Ranges = [range] });
-        foreach (var record in LookupRequest.DocumentsOf(collection, page?.Records ?? []))
-        {
-            using var json = DocumentJson.TryParse(record.Value)!;
-            var version = DocumentVersion.Of(json.RootElement);
-            if (version.Number < reader.CompatibleWith || !reader.MayRead(version))
-            {
-                throw new StoreException(
-                    ErrorCode.PreconditionFailed,
-                    $"The document '{DocumentIds.Of(record.Key)}' of '{name}' has version {version.Number}, which is not compatible with version "
-                    + $"{reader.Number} of this program, so the indexes may differ from what it reads. "
-                    + "Stop the older programs, and rewrite the documents with MigrateAsync in the newest one.");
-            }
-        }
-
+        reader.RequireCompatible(LookupRequest.DocumentsOf(collection, page?.Records ?? []));
         return page is not null;
     }
 }

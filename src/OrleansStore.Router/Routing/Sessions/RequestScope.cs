@@ -37,6 +37,9 @@ internal readonly record struct RequestScope(ulong UserId)
     public static RequestScope OfSlot(StoreKey key) =>
         new((ulong)long.MaxValue - KeyHash.Of(key.Namespace, key.Bytes.Span).BucketOf(new BucketCount(SplitPlan.Slots)).Number);
 
+    /// <summary>Returns the scope of the documents of a batch that are one write. It is that of the user id 2^62 + first * 2^16 + count.</summary>
+    public static RequestScope OfPart(int first, int count) => new((1UL << 62) + ((ulong)first << 16) + (ulong)count);
+
     public RequestIdentity Apply(RequestIdentity identity) => new(Apply(identity.Id), identity.AnsweredUpTo) { IsPerSlot = identity.IsPerSlot };
 
     public RequestId Apply(RequestId id) =>
