@@ -67,7 +67,7 @@ public sealed class EighthReleaseTests : IDisposable
         var timeout = TimeSpan.FromSeconds(60);
         using var store = new HttpStore(new StoreClientOptions { Endpoints = [_store.Endpoint], Timeout = timeout });
         using var web = new HttpStore(new StoreClientOptions { Endpoints = [_store.Endpoint], Timeout = timeout, JsonOptions = JsonSerializerOptions.Web });
-        await new ReleasedDocuments(store, web).CheckAsync();
+        await new ReleasedDocuments(store, web, _store.Endpoint).CheckAsync();
         await new ReleasedJobs(store, web).CheckAsync();
     }
 }

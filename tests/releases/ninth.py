@@ -224,6 +224,7 @@ def check_users():
         same(f'failed index in {name}', refusal('POST', path + '/query', {'index': 'failed'})[0], 'index-not-ready')
         listed = {urllib.parse.unquote(i['key'])[11:]: i for i in items(space(name) + '/kv?prefix=users/@doc/&values=true')}
         same(f'documents in {name}', {k: json.loads(base64.b64decode(i['value'])) for k, i in listed.items()}, users)
+        same(f'documents by id in {name}', {id: call('GET', f'{path}/documents/{quote(id)}') for id in users}, users)
         same(f'expiry in {name}', seconds(listed['expiring']['expires']), FAR)
         query_users(name, users)
         if ORIGINAL:   # This cursor is older than the doublings.

@@ -35,7 +35,7 @@ internal static class CollectionRoutes
             .WithDescription("By default a query sees all acknowledged writes, but over several buckets it is not a snapshot.")
             .With([Name, .. ReadLevels, PositionHeader]).Body(typeof(QueryBody)).Returns<QueryAnswer>().Fails(IndexNotReady, PreconditionFailed);
         api.Get(Collection + CollectionPaths.DocumentsSuffix, "listDocuments", DocumentListHandler.HandleAsync, "Lists documents in the order of their ids.")
-            .With([Name, Limit, Cursor, ReaderVersion.Description, .. ReadLevels, PositionHeader]).Returns<DocumentsAnswer>().Fails(PreconditionFailed);
+            .With([Name, Limit, Cursor, DocumentVersion, .. ReadLevels, PositionHeader]).Returns<DocumentsAnswer>().Fails(PreconditionFailed);
         api.Post(Collection + CollectionPaths.DocumentsSuffix, "putDocuments", DocumentBatchHandler.HandleAsync, "Puts many documents, with a result for each.")
             .WithDescription("The batch is not atomic. A repetition with the same idempotency key applies no document twice.")
             .With(Name, Idempotency[0], PositionHeader).Body(typeof(PutDocumentsBody)).Returns<PutDocumentsAnswer>();

@@ -24,7 +24,7 @@ internal static class DocumentRoutes
     {
         ApiParameter[] ofWrites = [.. Names, HeldLocks, .. Preconditions, .. Idempotency, Prefer, BucketHeader, PositionHeader];
         api.Get(Document, "getDocument", DocumentHandler.ReadAsync, "Reads a document.")
-            .With([.. Names, ReaderVersion.Description, .. ReadOptions, .. Preconditions, ETag, BucketHeader, PositionHeader, .. RecordHeaders])
+            .With([.. Names, DocumentVersion, .. ReadOptions, .. Preconditions, ETag, BucketHeader, PositionHeader, .. RecordHeaders])
             .Returns<JsonElement>(200, "The document, as it was stored.").Returns(304, "The caller already has this revision.").Fails(NotFound);
         api.Put(Document, "putDocument", DocumentHandler.PutAsync, "Creates or replaces a document, and creates its collection if necessary.")
             .With([.. ofWrites, TimeToLive, AttachedLease, ETag]).Body(typeof(JsonElement))

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Contract;
-using OrleansStore.Http.Collections;
 using OrleansStore.Http.Leases;
 using OrleansStore.Http.Locks;
 using OrleansStore.Http.Problems;

@@ -55,6 +55,10 @@ internal static class ApiParameters
         new(HeaderNames.AppliedIndex, "For a read that is not linearizable: the log index that the replica had applied.", ResponseHeader, Integer),
     ];
 
+    public static readonly ApiParameter DocumentVersion = new(
+        "version", "The `$version` that the caller writes. A newer document is refused unless its `$compatibleWith` allows that version.", Query,
+        "'type':'integer','minimum':1");
+
     public static readonly ApiParameter[] ReadLevels = [.. ReadOptions.Where(static option => option.In == Query && option.Name != "revision")];
 
     public static readonly ApiParameter[] Preconditions =

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using OrleansStore.Client;
 using OrleansStore.Documents;
@@ -8,7 +9,8 @@ namespace OrleansStore.Integration.EighthRelease;
 /// <summary>Compares the documents and typed values that the packages of release 0.8 wrote with a model, and then changes them.</summary>
 /// <param name="store">A client with the default settings.</param>
 /// <param name="web">A client that writes names in camel case.</param>
-internal sealed class ReleasedDocuments(HttpStore store, HttpStore web)
+/// <param name="endpoint">The address of the store.</param>
+internal sealed class ReleasedDocuments(HttpStore store, HttpStore web, Uri endpoint)
 {
     private static readonly DateTimeOffset Start = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -98,6 +100,13 @@ internal sealed class ReleasedDocuments(HttpStore store, HttpStore web)
         var seated = await _shop.TransactAsync(async tx => (await users.In(tx).GetByAsync("seat", "team 2", 10))?.Key.GetText());
         Same("seat in a transaction", seated, IdOf(42));
         await QueryUsersAsync(users);
+
+        using var rest = new HttpClient { BaseAddress = endpoint };
+        foreach (var (id, user) in _people)
+        {
+            var json = await rest.GetStringAsync($"/v1/keyspaces/shop/collections/users/documents/{Uri.EscapeDataString(id)}");
+            Same($"{id} over REST", JsonElement.Parse(json).GetProperty("Key").GetGuid(), user.Key);
+        }
     }
 
     private async Task QueryUsersAsync(DocumentCollection<User> users)

@@ -17,7 +17,7 @@ public sealed class ContractTests
     private const string Path = "/v1/collections/samples";
 
     private static readonly string[] Pieces =
-        ["a", "Z", "7", " ", "|", "%", "%20", "|7C", "/", "{", "}", "{k}", "+", "?", "#", "&", "\"", "\\", "$", ".", "..", "@doc", "é", "日本", "😀", "\t", "\u0001"];
+        ["a", "Z", "7", " ", "|", "%", "%20", "|7C", "/", "{", "}", "{k}", "+", "?", "#", "&", "\"", "\\", "$", ".", "@doc", "é", "日本", "😀", "\t", "\u0001"];
 
     private interface ICaller
     {
@@ -101,9 +101,9 @@ public sealed class ContractTests
         return server;
     }
 
-    // URLs cannot have a segment that consists of one or two dots.
+    // URLs cannot have a segment that consists only of dots.
     private static string TextOf(Random random) =>
-        string.Concat(random.GetItems(Pieces, random.Next(1, 5))) is var text && text is "." or ".." ? "dots" : text;
+        string.Concat(random.GetItems(Pieces, random.Next(1, 5))) is var text && text.Trim('.').Length == 0 ? "dots" : text;
 
     private static Sample SampleOf(Random random) => new(
         TextOf(random),
