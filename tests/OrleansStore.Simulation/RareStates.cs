@@ -49,7 +49,7 @@ internal static class RareStates
 
         // Jobs.
         "job sent twice", "job merged by its id", "job run alone", "schedule fired", "late completion refused", "dead jobs retried", "running job cancelled",
-        "claim repeated", "queue beside a wrong clock", "jobs audited",
+        "claim repeated", "queue beside a wrong clock", "jobs audited", "planned steps sent twice", "steps audited",
 
         // The operator. A new administrative request is missing here until a workload issues it.
         .. ListAdministrativeRequests().Select(OperatorConsole.StateOf),

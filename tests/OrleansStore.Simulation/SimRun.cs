@@ -75,6 +75,7 @@ internal sealed class SimRun : IDisposable
             .. Many(faults.Uses(SimFeatures.Bulk) && faults.Seed % 2 == 0 ? 1 : 0, _ => new SimFlood(cluster)),
             .. For(SimFeatures.Indexes, () => new SimIndexes(cluster)),
             .. For(SimFeatures.Jobs, () => new SimJobs(cluster)),
+            .. Many(faults.Uses(SimFeatures.Jobs) && faults.Seed % 2 == 1 ? 1 : 0, _ => new SimSteps(cluster)),
             .. For(SimFeatures.Splits, () => new SimSplits(cluster)),
             .. For(SimFeatures.Policies, () => new SimPolicies(cluster)),
             .. For(SimFeatures.LocalReads, () => new SimReadPolicy(cluster)),

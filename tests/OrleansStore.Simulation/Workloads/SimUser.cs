@@ -82,6 +82,21 @@ internal abstract class SimUser(SimCluster cluster)
         }
     }
 
+    /// <summary>Repeats an attempt on the healthy store until it has a result. It lets time pass.</summary>
+    protected T Await<T>(string what, Func<Task<T?>> attempt)
+        where T : class
+    {
+        for (var end = World.Time + TimeSpan.FromSeconds(90); ; World.RunFor(TimeSpan.FromSeconds(0.3)))
+        {
+            if (Cluster.Machines.Finish(World.Outside.Start(attempt)) is { } result)
+            {
+                return result;
+            }
+
+            Require(World.Time < end, VerifiedProperty.Liveness, $"a healthy store does not {what}");
+        }
+    }
+
     /// <summary>Repeats a step until the workload is stopped, with a random pause before each.</summary>
     protected async Task RepeatAsync(int maxPauseMs, Func<Task> step)
     {

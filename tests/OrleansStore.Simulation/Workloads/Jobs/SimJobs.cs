@@ -253,18 +253,4 @@ internal sealed class SimJobs(SimCluster cluster) : SimUser(cluster)
     private async Task<List<StoreRecord>?> ScanAsync(string prefix) =>
         await CallAsync(() => new ScanPageRequest(new ScanRequest(NamespaceId.Default, StoreKey.FromText(prefix).Bytes, limit: ScanRequest.MaxLimit)))
             is { Status: ReadStatus.Found, Next: null } page ? [.. page.Records] : null;
-
-    private T Await<T>(string what, Func<Task<T?>> attempt)
-        where T : class
-    {
-        for (var end = World.Time + TimeSpan.FromSeconds(90); ; World.RunFor(TimeSpan.FromSeconds(0.3)))
-        {
-            if (Cluster.Machines.Finish(World.Outside.Start(attempt)) is { } result)
-            {
-                return result;
-            }
-
-            Require(World.Time < end, VerifiedProperty.Liveness, $"a healthy store does not {what}");
-        }
-    }
 }
