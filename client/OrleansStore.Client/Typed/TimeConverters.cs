@@ -59,7 +59,7 @@ internal static class TimeConverters
     private sealed class DurationConverter() : Refinement<TimeSpan>(JsonMetadataServices.TimeSpanConverter)
     {
         protected override TimeSpan? TryRead(ref Utf8JsonReader reader, JsonSerializerOptions options) =>
-            TextOf(reader) is [.., >= (byte)'a'] ? Durations.Parse(reader.GetString()!, TimeSpan.MaxValue) : null;
+            TextOf(reader) is [.., >= (byte)'a'] && Indexes.TimeText.ParseUnits(reader.GetString()!) is { } ticks ? TimeSpan.FromTicks(ticks) : null;
     }
 
     /// <summary>Reads some texts itself, and leaves everything else to the converter of System.Text.Json.</summary>

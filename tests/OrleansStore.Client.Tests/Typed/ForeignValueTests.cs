@@ -36,7 +36,7 @@ public sealed partial class ForeignValueTests
     [InlineData("Due", "\"2030-01-09T14:00:00\"")]
     [InlineData("Due", "\"2030-01-09T14:00:00.000Z\"")]
     [InlineData("Day", "\"2030-01-09T14:00:00.123456789+05:30\"")]
-    [InlineData("Wait", "\"90m\"")]
+    [InlineData("Wait", "\"1h30m\"")]
     [InlineData("Ratio", "0.12345678901234567891")]
     [InlineData("Ratio", "1e3")]
     [InlineData("Level", "\"high\"")]
@@ -103,7 +103,7 @@ public sealed partial class ForeignValueTests
 
     [Theory]
     [InlineData("30s", 30)]
-    [InlineData("90m", 5400)]
+    [InlineData("1h30m", 5400)]
     [InlineData("00:00:30", 30)]
     public void Duration_IsReadInBothForms(string text, int seconds)
     {
