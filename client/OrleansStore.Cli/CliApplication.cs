@@ -10,6 +10,7 @@ using OrleansStore.Cli.Certificates;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Databases;
 using OrleansStore.Cli.Disks;
+using OrleansStore.Cli.Documents;
 using OrleansStore.Cli.Encryption;
 using OrleansStore.Cli.Explain;
 using OrleansStore.Cli.Files;
@@ -125,6 +126,7 @@ internal static class CliApplication
             new TxnCommand(runner),
             new OutcomeCommand(runner),
             new ExplainCommands(runner),
+            new DocumentCommands(runner),
             new IndexCommands(runner),
             new QueryCommand(runner),
             new QueueCommands(runner),

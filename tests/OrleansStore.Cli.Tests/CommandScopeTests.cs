@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Tests.Support;
 using Treatment = OrleansStore.Cli.Commands.CommandScope.Treatment;
@@ -113,7 +112,7 @@ public sealed class CommandScopeTests(StoreFixture real) : IClassFixture<StoreFi
     private static IEnumerable<string> LineOf(CliCommand command)
     {
         var line = Lines.GetValueOrDefault(NameOf(command)) ?? command.Examples.First().Split("ostore ", 2)[1];
-        var words = CommandLineParser.SplitCommandLine(line.Replace('\'', '"')).TakeWhile(static word => word is not ("|" or "<" or ">" or ">>")).ToList();
+        var words = ShellWords.Of(line).TakeWhile(static word => word is not ("|" or "<" or ">" or ">>")).ToList();
         return words.Where((word, at) => word != "--keyspace" && (at == 0 || words[at - 1] != "--keyspace"));
     }
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Tests.Support;
@@ -228,7 +227,7 @@ public sealed class UsageTests
         return examples.ConvertAll(example =>
         {
             // A pipe or a redirection ends what the tool gets.
-            var words = CommandLineParser.SplitCommandLine(example.Replace('\'', '"')).TakeWhile(word => word is not (">" or ">>" or "<" or "|")).ToArray();
+            var words = ShellWords.Of(example).TakeWhile(word => word is not (">" or ">>" or "<" or "|")).ToArray();
             Assert.Equal("ostore", words[0]);
             var parsed = CreateRoot().Parse(words[1..]);
             Assert.True(parsed.Errors.Count == 0, $"{example}: {string.Join(' ', parsed.Errors)}");

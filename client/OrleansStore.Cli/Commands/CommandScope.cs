@@ -26,7 +26,8 @@ internal sealed record CommandScope(CommandScope.Treatment Keyspace, CommandScop
     {
         (Keys, [
             "put", "get", "edit", "del", "undelete", "incr", "scan", "count", "watch", "txn", "outcome", "explain", "file", "lock", "locks", "elect", "lease",
-            "index", "query", "queue", "export", "import", "bench", "verify", "access grant", "access revoke", "access can", "access role create"]),
+            "document", "index", "query", "queue", "export", "import", "bench", "verify", "access grant", "access revoke", "access can",
+            "access role create"]),
         (OneKeyspace, ["bucket", "file check", "lease list", "mirror", "restore", "backup export", "access s3-key create", "keyspace list", "top"]),
         (NamedKeyspace, ["keyspace"]),
         (NoKeyspace, [

@@ -16,8 +16,9 @@ internal static class CollectionRequests
     public static ValueTask<CollectionPage> ListCollectionsAsync(this IStore store, string prefix, string? start, CancellationToken cancellationToken) =>
         TransportOf(store).ExecuteAsync(new Request.ListCollections(prefix, start, CollectionsPerPage), cancellationToken);
 
-    public static ValueTask<IndexPage> QueryIndexAsync(this IStore store, string name, IndexQuery query, CancellationToken cancellationToken) =>
-        TransportOf(store).ExecuteAsync(new Request.QueryIndex(name, query), cancellationToken);
+    public static ValueTask<IndexPage> QueryIndexAsync(
+        this IStore store, string name, IndexQuery query, ReadOptions options, CancellationToken cancellationToken) =>
+        TransportOf(store).ExecuteAsync(new Request.QueryIndex(name, query, options), cancellationToken);
 
     public static ValueTask<IndexDifferences> VerifyIndexAsync(
         this IStore store, string name, string index, string? cursor, CancellationToken cancellationToken) =>

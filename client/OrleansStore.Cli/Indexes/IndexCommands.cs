@@ -22,10 +22,11 @@ internal sealed class IndexCommands : CommandGroup
 
     private readonly Option<bool> _unique = NewOption.Flag("--unique", "Refuse a document that has the same values as another.");
     private readonly Option<bool> _ignoreCase = NewOption.Flag("--ignore-case", "Treat texts that differ only in case as the same.");
+    private readonly Option<bool> _exactCase = NewOption.Flag("--exact-case", "Read only members with exactly these names, and none in another case.");
     private readonly Option<bool> _noWait = NewOption.Flag("--no-wait", "Return while the store continues the work.");
 
     public IndexCommands(CommandRunner runner)
-        : base(runner, "index", "Creates, shows and repairs the indexes of JSON documents.\nThe documents of a collection are the records COLLECTION/@doc/ID.")
+        : base(runner, "index", "Creates, shows and repairs the indexes of JSON documents.\n`ostore document` reads and changes the documents themselves.")
     {
         Add("list", "Lists collections and their indexes.", [_prefix], ListAsync, "ostore index list", "ostore index list tenants/");
         Add("show", "Shows the indexes of a collection, with their progress and problems.", [_collection], ShowAsync, "ostore index show users");
@@ -33,7 +34,7 @@ internal sealed class IndexCommands : CommandGroup
             "create",
             "Creates an index, and waits for its build.\nThe kinds are text, number, boolean, time, duration and guid. In a path, a dot separates names, "
                 + "and [] stands for each element of an array. Exits with 1 if documents do not fit the index.",
-            [_collection, _index, _members, _unique, _ignoreCase, _noWait],
+            [_collection, _index, _members, _unique, _ignoreCase, _exactCase, _noWait],
             CreateAsync,
             "ostore index create users team Team:text Joined:time",
             "ostore index create users email Email:text --unique --ignore-case",
@@ -83,7 +84,10 @@ internal sealed class IndexCommands : CommandGroup
     private Task<ExitCode> CreateAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var members = arguments.GetRequiredValue(_members).Select(IndexSyntax.ParseMember);
-        var index = new IndexDefinition(arguments.GetRequiredValue(_index), [.. members], arguments.GetValue(_unique), arguments.GetValue(_ignoreCase));
+        var index = new IndexDefinition(arguments.GetRequiredValue(_index), [.. members], arguments.GetValue(_unique), arguments.GetValue(_ignoreCase))
+        {
+            HasExactCase = arguments.GetValue(_exactCase),
+        };
         IndexJson.Validate(index);
         return ChangeAsync(session, arguments, new() { Creates = true, Declare = [index] }, cancellationToken);
     }

@@ -4,12 +4,11 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using OrleansStore.Cli.Keys;
-using OrleansStore.Contract.Collections;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Cli.Indexes;
 
-/// <summary>Parses the members, values and filters of a command line.</summary>
+/// <summary>Parses the members and values of a command line.</summary>
 /// <remarks>Invalid text throws a <see cref="UsageException"/> or a <see cref="StoreException"/>.</remarks>
 internal static partial class IndexSyntax
 {
@@ -47,45 +46,16 @@ internal static partial class IndexSyntax
         }
     }
 
-    /// <summary>Parses values that are separated by commas. A value with a comma must be in double quotes.</summary>
-    public static ImmutableArray<JsonElement> ParseValues(string text, bool readsNumbers = false) =>
-        [.. Element().Matches(text + ",").Select(match => ParseValue(match.Groups[1].Value, readsNumbers))];
+    /// <summary>Parses a bound, which the store would ignore if it were null.</summary>
+    public static JsonElement ParseBound(string text, bool readsNumbers = false) => text == "null"
+        ? throw new UsageException("A bound cannot be null. To compare with that text, put it in double quotes.")
+        : ParseValue(text, readsNumbers);
 
-    /// <summary>Parses <c>PATH[:KIND] OPERATOR VALUE</c>.</summary>
-    public static DocumentFilter ParseFilter(string text)
-    {
-        var parts = Filter().Match(text) is { Success: true } match
-            ? match.Groups
-            : throw new UsageException($"'{text}' is not a filter. Write it like Team=blue, 'Age>=18', 'Joined:time<2026-01-01', Name^=A or 'Team in a,b'.");
-        var (op, value, kind) = (parts["op"].Value.Trim(), parts["value"].Value, parts["kind"].Success ? parts["kind"].Value : null);
-        var readsNumbers = kind is null && op != "^=";
-        var name = op switch
-        {
-            "=" => "equal",
-            "<" => "lessThan",
-            "<=" => "atMost",
-            ">" => "greaterThan",
-            ">=" => "atLeast",
-            "in" => "anyOf",
-            _ => "startsWith",
-        };
-        var values = op == "in" ? $"[{string.Join(',', ParseValues(value, readsNumbers).Select(static each => each.GetRawText()))}]"
-            : ParseValue(value, readsNumbers).GetRawText();
-        return QueryJson.ReadFilter(JsonElement.Parse(IndexJson.Encode(writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteStartArray("path");
-            ParsePath(parts["path"].Value).ToList().ForEach(writer.WriteStringValue);
-            writer.WriteEndArray();
-            writer.WriteString("kind", kind);
-            writer.WritePropertyName(name);
-            writer.WriteRawValue(values);
-            writer.WriteEndObject();
-        })));
-    }
+    /// <summary>Splits a list at its commas, without the spaces around them. A value with a comma must be in double quotes.</summary>
+    public static List<string> Split(string text) => [.. Element().Matches(text + ",").Select(static match => match.Groups[1].Value.Trim())];
 
-    // Names are separated by dots. An escape such as %2E stands for a character that has a meaning here.
-    private static ImmutableArray<string> ParsePath(string text) =>
+    /// <summary>Parses names that are separated by dots. An escape such as %2E stands for a character that has a meaning here.</summary>
+    public static ImmutableArray<string> ParsePath(string text) =>
     [
         .. text.Replace(IndexMember.Elements, $".{IndexMember.Elements}", StringComparison.Ordinal).Split('.').Select(name =>
             KeyText.Decode(name) is { Length: > 0 } bytes && Utf8.IsValid(bytes)
@@ -96,10 +66,7 @@ internal static partial class IndexSyntax
     [GeneratedRegex($@"\A{PathPattern}:(?<kind>[A-Za-z]+)(?:(?<required>:required)|=(?<default>.*))?\z", RegexOptions.Singleline)]
     private static partial Regex Member();
 
-    [GeneratedRegex($@"\A{PathPattern}(?::(?<kind>[A-Za-z]+))?(?<op> +in | *(?:<=|>=|\^=|[=<>])) *(?<value>.*)\z", RegexOptions.Singleline)]
-    private static partial Regex Filter();
-
-    [GeneratedRegex("""\G("(?:[^"\\]|\\.)*"|[^,]*),""")]
+    [GeneratedRegex("""\G(\s*"(?:[^"\\]|\\.)*"\s*|[^,]*),""")]
     private static partial Regex Element();
 
     [GeneratedRegex(@"\A-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][-+]?[0-9]+)?\z")]

@@ -11,7 +11,12 @@ internal sealed class ConditionOptions
     private readonly Option<bool> _exists = NewOption.Flag("--if-exists", "Only if the record exists.");
     private readonly Option<bool> _absent = NewOption.Flag("--if-absent", "Only if the record does not exist.");
 
-    public ConditionOptions(Command command, bool canBeAbsent) => command.AddAll(canBeAbsent ? [_revision, _exists, _absent] : [_revision, _exists]);
+    public ConditionOptions(bool canBeAbsent) => All = canBeAbsent ? [_revision, _exists, _absent] : [_revision, _exists];
+
+    public ConditionOptions(Command command, bool canBeAbsent)
+        : this(canBeAbsent) => command.AddAll(All);
+
+    public Option[] All { get; }
 
     /// <exception cref="UsageException">More than one condition is given.</exception>
     public WriteCondition Read(ParseResult arguments) => Combine(arguments.GetValue(_revision), arguments.GetValue(_exists), arguments.GetValue(_absent));

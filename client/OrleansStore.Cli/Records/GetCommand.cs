@@ -14,12 +14,8 @@ internal sealed class GetCommand : CliCommand
     private readonly Option<string?> _prefix = NewOption.Text(
         "--prefix", "KEY", "List all records with this key prefix and the start of their values, like `ostore scan --values`.", "-p");
 
-    private readonly Option<bool> _eventual = NewOption.Flag(
-        "--eventual", "Read from the nearest datacenter, even if it is cut off from the others. The record may be out of date.");
-
+    private readonly ReadLevelOptions _level = new();
     private readonly Option<ulong?> _revision = NewOption.Number<ulong>("--revision", "REVISION", "Read the record as it was at this revision of its bucket.");
-    private readonly Option<StorePosition?> _after = FreshnessOptions.CreateAfter();
-    private readonly Option<TimeSpan?> _maxStale = FreshnessOptions.CreateMaxStale();
 
     public GetCommand(CommandRunner runner)
         : base(
@@ -36,22 +32,24 @@ internal sealed class GetCommand : CliCommand
             "ostore get --prefix orders/")
     {
         _key = new KeyArgument(this, isOptional: true);
-        this.AddAll(_prefix, _eventual, _after, _maxStale, _revision);
+        this.AddAll([_prefix, .. _level.All, _revision]);
+    }
+
+    /// <summary>Writes exactly the bytes of a value to standard output.</summary>
+    public static async Task WriteValueAsync(CliSession session, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
+    {
+        await session.Host.Output.WriteAsync(value, cancellationToken);
+        if (session.Host.IsOutputTerminal && !value.Span.EndsWith("\n"u8))
+        {
+            // On a terminal, add a newline so that the shell prompt does not follow the value on the same line.
+            await session.Host.Output.WriteAsync("\n"u8.ToArray(), cancellationToken);
+        }
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        // With --after, any datacenter that has reached the position may serve the read.
-        var maxStaleness = arguments.GetValue(_maxStale);
-        if (maxStaleness is not null && arguments.GetValue(_eventual))
-        {
-            throw new UsageException("--eventual accepts a record of any age, and --max-stale limits its age. Give only one of them.");
-        }
-
-        var consistency = arguments.GetValue(_eventual) || (arguments.Has(_after) && maxStaleness is null) ? ReadConsistency.Eventual
-            : maxStaleness is null ? ReadConsistency.Linearizable
-            : ReadConsistency.Bounded;
-        var seen = arguments.GetValue(_after) ?? new StorePosition();
+        var level = _level.Read(arguments);
+        var (consistency, maxStaleness, seen) = (level.Consistency, level.MaxStaleness, level.Seen!);
         if (arguments.GetValue(_prefix) is { } prefix)
         {
             arguments.Refuse("with --prefix, because each bucket counts its own revisions; use `ostore scan --at TIME`", _revision);
@@ -61,7 +59,7 @@ internal sealed class GetCommand : CliCommand
 
         var key = _key.Read(arguments);
         var revision = arguments.GetValue(_revision) is { } number ? new Revision(number) : default(Revision?);
-        var options = new ReadOptions { Consistency = consistency, MaxStaleness = maxStaleness, Revision = revision, Seen = seen };
+        var options = level with { Revision = revision };
         var item = await session.Store.GetAsync(key, options, cancellationToken)
             ?? throw new FailureException(ErrorCode.NotFound, $"There is no record {KeyText.Show(key)}.");
         if (session.IsJson)
@@ -69,13 +67,7 @@ internal sealed class GetCommand : CliCommand
             return session.WriteResult(ItemOutput.Of(item, withValue: true) with { Position = FreshnessOptions.TokenOf(seen) }, RecordJson.Default.ItemOutput);
         }
 
-        await session.Host.Output.WriteAsync(item.Value, cancellationToken);
-        if (session.Host.IsOutputTerminal && !item.Value.Span.EndsWith("\n"u8))
-        {
-            // On a terminal, add a newline so that the shell prompt does not follow the value on the same line.
-            await session.Host.Output.WriteAsync("\n"u8.ToArray(), cancellationToken);
-        }
-
+        await WriteValueAsync(session, item.Value, cancellationToken);
         return ExitCode.Ok;
     }
 }

@@ -12,16 +12,7 @@ internal sealed class PutCommand : CliCommand
     private readonly KeyArgument _key;
     private readonly ValueSource _value;
     private readonly Option<string?> _contentType = NewOption.Text("--content-type", "TYPE", "The content type to store with the value, in printable ASCII.");
-    private readonly Option<TimeSpan?> _timeToLive = DurationOption.CreateTimeToLive(
-        "Delete the record after this time, such as 30s, 10m or 7d, or never. Default: the keyspace's default time to live, if it has one.");
-
-    private readonly Option<LeaseId?> _lease = NewOption.Parsed<LeaseId?>(
-        "--lease",
-        "LEASE",
-        "Attach the record to this lease. It is deleted when the lease ends.",
-        "an id that `ostore lease grant` has printed",
-        static text => LeaseId.TryParse(text, out var lease) ? lease : null);
-
+    private readonly LifetimeOptions _lifetime = new();
     private readonly ConditionOptions _condition;
     private readonly Option<string?> _id = WriteReport.CreateIdOption();
 
@@ -42,7 +33,7 @@ internal sealed class PutCommand : CliCommand
         _key = new KeyArgument(this);
         _value = new ValueSource(this);
         _condition = new ConditionOptions(this, canBeAbsent: true);
-        this.AddAll(_contentType, _timeToLive, _lease, _id);
+        this.AddAll([_contentType, .. _lifetime.All, _id]);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -50,12 +41,12 @@ internal sealed class PutCommand : CliCommand
         var key = _key.Read(arguments);
         var condition = _condition.Read(arguments);
         var value = await _value.ReadAsync(session, arguments, cancellationToken);
-        var timeToLive = arguments.GetValue(_timeToLive);
+        var timeToLive = _lifetime.ReadTimeToLive(arguments);
         var report = new WriteReport(session, key, arguments.GetValue(_id));
         var outcome = await report.RunAsync(
             options => session.Store.PutAsync(
                 key, value, condition, arguments.GetValue(_contentType),
-                options with { TimeToLive = timeToLive, Lease = arguments.GetValue(_lease) }, cancellationToken),
+                options with { TimeToLive = timeToLive, Lease = _lifetime.ReadLease(arguments) }, cancellationToken),
             cancellationToken);
         var present = await report.FindPresentAsync(outcome, cancellationToken);
         return outcome?.Match(

@@ -56,14 +56,14 @@ internal sealed class WriteReport(CliSession session, StoreKey key, string? give
         Write(details with { Revision = applied.Revision.Value, Durability = applied.DurableCopies }, applied.RequestId, lines);
 
     /// <summary>Reports an applied put or delete. The operation is "created", "replaced" or "deleted".</summary>
-    public ExitCode Changed(WriteOutcome.Applied applied, string operation) =>
-        Applied(applied, new(Operation: operation), WithRevision($"{operation} {KeyText.Show(key)}", applied));
+    public ExitCode Changed(WriteOutcome.Applied applied, string operation, string? subject = null) =>
+        Applied(applied, new(Operation: operation), WithRevision($"{operation} {TerminalText.Plain(subject ?? KeyText.Show(key))}", applied));
 
     /// <summary>Reports that there was no record to delete.</summary>
-    public ExitCode NotFound(WriteOutcome.Applied applied)
+    public ExitCode NotFound(WriteOutcome.Applied applied, string? subject = null)
     {
         Write(new("not-found"), applied.RequestId);
-        session.Notify($"ostore: There is no record {KeyText.Show(key)}.");
+        session.Notify($"ostore: There is no {subject ?? $"record {KeyText.Show(key)}"}.");
         return ExitCode.NotFound;
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Documents;
 using OrleansStore.Cli.GrainState;
 using OrleansStore.Cli.Inputs;
 using OrleansStore.Cli.Options;
@@ -15,6 +16,12 @@ internal sealed class ImportCommand : CliCommand
 
     private readonly AdoNetOptions _adoNet = new();
     private readonly Argument<string?> _file = new("file") { Description = "The file to read, or - for standard input.", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Option<string?> _collection = NewOption.Text(
+        "--collection", "NAME", "Import the file as documents of this collection. It has JSON Lines, or a JSON array of objects.");
+
+    private readonly Option<string?> _id = NewOption.Text(
+        "--id", "MEMBER", "With --collection: the member that has the id of each document, as a string or a number. Dots lead into nested objects.");
+
     private readonly Option<int?> _skip = CountOption.CreateOptional(
         "--skip", "Skip this many lines at the start, to continue a failed import. The failed import reports the number.", 0, int.MaxValue);
 
@@ -47,17 +54,21 @@ internal sealed class ImportCommand : CliCommand
         : base(
             runner,
             "import",
-            "Imports records from an export of ostore, Consul or etcd, or the grain state of an Orleans database.\n"
+            "Imports an export of ostore, Consul or etcd, JSON documents, or the grain state of Orleans.\n"
                 + "Missing keyspaces are created. If the import fails, it reports the line and how to continue. It waits for the indexes of imported "
                 + "collections. If a collection refuses documents, it lists them, imports the rest and exits with 1.",
             "ostore import backup.ndjson",
             "ostore import backup.ndjson --skip 120000 --expect 500000",
             "ostore import backup.ndjson --from orders --keyspace orders-copy",
             "ostore import - --if-absent < backup.ndjson",
+            "ostore import users.jsonl --collection users --id email",
             "ostore import consul.json --format consul",
             "ostore import --from-adonet 'Host=127.0.0.1;Database=orleans;Username=postgres' --provider Default") =>
         this.AddAll(
-            [_file, _skip, _ifAbsent, _withJobs, _expect, _callers, _format, _from, _allowPartial, _leaseTtl, _defaultPlacement, _noAdvance, .. _adoNet.All]);
+        [
+            _file, _collection, _id, _skip, _ifAbsent, _withJobs, _expect, _callers, _format, _from, _allowPartial, _leaseTtl, _defaultPlacement, _noAdvance,
+            .. _adoNet.All,
+        ]);
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -71,8 +82,11 @@ internal sealed class ImportCommand : CliCommand
 
         // This rejects a wrong keyspace name or lock token as a usage error, before the file is read.
         _ = session.Store;
+        var documents = ReadDocumentOptions(arguments);
         await using var file = InputFile.Open(session, path);
-        return await ImportAsync(session, file, options, arguments.GetValue(_expect), cancellationToken);
+        return documents is null
+            ? await ImportAsync(session, file, options, arguments.GetValue(_expect), cancellationToken)
+            : await new DocumentImport(session, documents).RunAsync(file, cancellationToken);
     }
 
     /// <summary>Imports a file, and reports the result.</summary>
@@ -128,6 +142,20 @@ internal sealed class ImportCommand : CliCommand
         }
 
         return problem is null ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    private DocumentImportOptions? ReadDocumentOptions(ParseResult arguments)
+    {
+        if (arguments.GetValue(_collection) is not { } collection)
+        {
+            arguments.Refuse("without --collection", _id);
+            return null;
+        }
+
+        arguments.Refuse("with --collection", _skip, _withJobs, _callers, _format, _from, _allowPartial, _leaseTtl, _defaultPlacement, _noAdvance);
+        return arguments.GetValue(_id) is { Length: > 0 } member
+            ? new(collection, member, arguments.GetValue(_ifAbsent), arguments.GetValue(_expect))
+            : throw new UsageException("--collection needs --id, the member that has the id of each document.");
     }
 
     private ImportOptions ReadOptions(ParseResult arguments, DateTimeOffset now) => new()

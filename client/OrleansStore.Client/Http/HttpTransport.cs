@@ -44,6 +44,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         Request.Collection change => change.Return<T>(environment.RunAsync(CollectionCalls.Change(change), timeout: null, cancellationToken)),
         Request.ListCollections list => list.Return<T>(environment.RunAsync(CollectionCalls.List(list), timeout: null, cancellationToken)),
         Request.VerifyIndex verify => verify.Return<T>(environment.RunAsync(CollectionCalls.Verify(verify), timeout: null, cancellationToken)),
+        Request.PutDocuments put => put.Return<T>(environment.RunAsync(CollectionCalls.Put(put), put.Timeout, cancellationToken)),
         Request.Queue queue => queue.Return<T>(CallQueueAsync(queue.Call, cancellationToken)),
         Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
         Request.KeepLock keep => keep.Return<T>(environment.KeepAliveAsync(LockCalls.Keep(keep.Token), keep.Timeout, cancellationToken)),

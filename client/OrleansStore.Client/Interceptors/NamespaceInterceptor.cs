@@ -29,6 +29,7 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
         Request.ListCollections list => list.Return<T>(ListAsync(list, cancellationToken)),
         Request.QueryIndex query => query.Return<T>(QueryAsync(query, cancellationToken)),
         Request.VerifyIndex verify => verify.Return<T>(Next.ExecuteAsync(verify with { Name = space.PathPrefix + verify.Name }, cancellationToken)),
+        Request.PutDocuments put => put.Return<T>(Next.ExecuteAsync(put with { Name = space.PathPrefix + put.Name }, cancellationToken)),
         Request.Queue { Call: var call } queue =>
             queue.Return<T>(Next.ExecuteAsync(new Request.Queue(call with { Name = space.PathPrefix + call.Name }), cancellationToken)),
         Request.TakeLock take => take.Return<T>(Next.ExecuteAsync(take with { Name = space.Qualify(take.Name) }, cancellationToken)),

@@ -63,6 +63,10 @@ internal static class Request
 
     public sealed record VerifyIndex(string Name, string Index, string? Cursor) : UnaryRequest<IndexDifferences>;
 
+    // Only for HTTP. The body is a PutDocumentsBody with this number of documents.
+    public sealed record PutDocuments(string Name, byte[] Body, int Documents, string IdempotencyKey, TimeSpan? Timeout)
+        : UnaryRequest<IReadOnlyList<Contract.PutResultEntry>>;
+
     // The result is the JSON of the answer.
     public sealed record Queue(Contract.Jobs.QueueCall Call) : UnaryRequest<byte[]>;
 

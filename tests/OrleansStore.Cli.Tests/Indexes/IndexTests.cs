@@ -19,14 +19,19 @@ public sealed class IndexTests(StoreFixture own) : IClassFixture<StoreFixture>
     [InlineData("--at-least c --at-most red", "3")]
     [InlineData("--equal null", "4")]
     [InlineData("--starts-with bl --where Age>=18 --where Tags[]=new", "1")]
+    [InlineData("--equal blue --not-equal 9", "1")]
+    [InlineData("--none-of blue,null --eventual", "3")]
+    [InlineData("--equal blue --where Age!=36 --max-stale 1h", "2")]
+    [InlineData("--equal blue --where Team==blue --where Age<>9", "1")]
+    [InlineData("--where Version=1.10", "3")]
     [InlineData("--where Admin=true", "3")]
     [InlineData("--where Joined:time<2026-01-01T00:00:00Z", "2")]
     public async Task Query_PrintsAndCountsTheMatches(string options, string ids)
     {
         await RunAsync("put", "sample/@doc/1", "{\n  \"Team\": \"blue\", \"Age\": 36, \"Tags\": [\"old\", \"new\"]\n}");
         await RunAsync("put", "sample/@doc/2", """{"Team":"blue","Age":9,"Joined":"2026-01-01T00:30:00+01:00"}""");
-        await RunAsync("put", "sample/@doc/3", """{"Team":"red","Age":20,"Admin":true}""");
-        await RunAsync("put", "sample/@doc/4", """{"Age":1}""");
+        await RunAsync("put", "sample/@doc/3", """{"Team":"red","Age":20,"Admin":true,"Version":"1.10"}""");
+        await RunAsync("put", "sample/@doc/4", """{"Age":1,"Version":"1.1"}""");
         await RunAsync("index", "create", "sample", "team", "Team:text", "Age:number");
         string[] query = ["query", "sample", "team", .. options.Split(' ')];
 
@@ -37,6 +42,17 @@ public sealed class IndexTests(StoreFixture own) : IClassFixture<StoreFixture>
         Assert.All(json, static item => Assert.True(item.GetProperty("document").GetProperty("Age").GetInt32() > 0));
         var counted = await _ostore.RunAsync([.. query, "--count"]);
         Assert.Equal(options.Contains("--limit", StringComparison.Ordinal) ? (2, "") : (0, $"{json.Count}"), (counted.Exit, counted.Output.Trim()));
+    }
+
+    [Fact]
+    public async Task ExactCase_IgnoresAMemberInAnotherCase_AndIdsArePlain()
+    {
+        await RunAsync("document", "put", "cases", "a b|c", """{"t":1}""");
+        await RunAsync("document", "put", "cases", "other", """{"T":1}""");
+
+        await RunAsync("index", "create", "cases", "t", "t:number", "--exact-case");
+
+        Assert.Equal(["""a b|c  {"t":1}"""], (await RunAsync("query", "cases", "t", "--equal", "1")).Lines);
     }
 
     [Fact]

@@ -1,4 +1,6 @@
+using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Pipeline;
+using OrleansStore.Contract;
 using OrleansStore.Contract.Collections;
 using OrleansStore.Indexes;
 
@@ -32,10 +34,28 @@ internal static class CollectionCalls
         NewFeature = Feature,
     };
 
+    public static JsonCall<IReadOnlyList<PutResultEntry>> Put(Request.PutDocuments request) => new PutDocumentsCall(request) { NewFeature = "documents" };
+
     private static string TargetOf(Request.QueryIndex request) =>
         request.Options is { Consistency: not ReadConsistency.Linearizable } options
             ? $"{CollectionPaths.Query(request.Name)}?{KeyTarget.QueryOf(options.Consistency, options.Seen, options.MaxStaleness)}"
             : CollectionPaths.Query(request.Name);
+
+    private sealed class PutDocumentsCall(Request.PutDocuments request) : JsonCall<IReadOnlyList<PutResultEntry>>(
+        new("put-documents", HttpMethod.Post, CollectionPaths.Collection(request.Name) + CollectionPaths.DocumentsSuffix, request.Body),
+        (_, body) => ContractJson.Read<PutDocumentsAnswer>(body).Results is var results && results.Count == request.Documents
+            ? results
+            : throw new FormatException("The response does not have one result for each document."))
+    {
+        public override bool PrefersLongAttempts => true;
+
+        public override HttpRequestMessage CreateMessage(Endpoint endpoint)
+        {
+            var message = base.CreateMessage(endpoint);
+            message.Headers.Add(HeaderNames.IdempotencyKey, request.IdempotencyKey);
+            return message;
+        }
+    }
 
     private sealed class QueryCall(Request.QueryIndex request) : JsonCall<IndexPage>(
         new("query", HttpMethod.Post, TargetOf(request), QueryJson.Write(request.Query)), static (_, body) => PageJson.Read(body))
