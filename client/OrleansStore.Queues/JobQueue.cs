@@ -26,8 +26,10 @@ public sealed class JobQueue<T>
         new(_queue, _values, transaction ?? throw new ArgumentNullException(nameof(transaction)));
 
     /// <inheritdoc cref="QueueTransaction{T}.EnqueueAsync"/>
-    public ValueTask<bool> EnqueueAsync(T value, TimeSpan delay = default, string? id = null, CancellationToken cancellationToken = default) =>
-        _queue.Store.TransactAsync(transaction => In(transaction).EnqueueAsync(value, delay, id, cancellationToken), cancellationToken);
+    public async ValueTask<bool> EnqueueAsync(T value, TimeSpan delay = default, string? id = null, CancellationToken cancellationToken = default) =>
+        await (id is null
+            ? _queue.Store.TransactAsync(transaction => In(transaction).EnqueueAsync(value, delay, id, cancellationToken), cancellationToken)
+            : _queue.EnqueueOnceAsync(_values.CreateStep(_queue, value, id, delay), cancellationToken)).ConfigureAwait(false);
 
     /// <summary>Adds a job that is due at once.</summary>
     [OverloadResolutionPriority(-1)]
@@ -39,7 +41,7 @@ public sealed class JobQueue<T>
     /// <param name="cancellationToken">Cancels the call. Any of the jobs may still be added.</param>
     /// <exception cref="PutManyException">Not all jobs were added. The exception has a result for each value.</exception>
     public async ValueTask EnqueueManyAsync(IEnumerable<T> values, TimeSpan delay = default, CancellationToken cancellationToken = default) =>
-        await _queue.Store.PutManyAsync(values.Select(value => _values.CreateJob(_queue, value, id: null, delay)), cancellationToken).ConfigureAwait(false);
+        await _queue.EnqueueManyAsync(values.Select(value => _values.CreateStep(_queue, value, id: null, delay)), cancellationToken).ConfigureAwait(false);
 
     /// <summary>Adds a job at each time of a cron expression, or changes such a schedule. Calling it again with the same times keeps the next one.</summary>
     /// <param name="id">Names the schedule, and is the id of its jobs.</param>

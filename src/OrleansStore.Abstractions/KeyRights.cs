@@ -15,4 +15,7 @@ public enum KeyRights
 
     /// <summary>Acquire, keep, release and show locks.</summary>
     Lock = 4,
+
+    /// <summary>Add jobs without ids to the queues whose keys have the prefix. It shows no job. <see cref="Write"/> includes it.</summary>
+    Enqueue = 8,
 }

@@ -18,4 +18,7 @@ internal enum StepRole : byte
 
     /// <summary>A record that a router has chosen for a step that it has authorized. No message can have this role.</summary>
     Planned = 4,
+
+    /// <summary>The record of a new job with an id, which a caller puts itself. A router reserves the id. No message can have this role.</summary>
+    NamedJob = 5,
 }

@@ -4,7 +4,7 @@ namespace OrleansStore.Contract;
 internal static class AccessNames
 {
     private static readonly (string Name, int Bit)[] KeyRightNames =
-        [("read", (int)KeyRights.Read), ("write", (int)KeyRights.Write), ("lock", (int)KeyRights.Lock)];
+        [("read", (int)KeyRights.Read), ("write", (int)KeyRights.Write), ("lock", (int)KeyRights.Lock), ("enqueue", (int)KeyRights.Enqueue)];
 
     private static readonly (string Name, int Bit)[] StoreRightNames =
     [

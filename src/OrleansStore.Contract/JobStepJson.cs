@@ -35,7 +35,7 @@ internal static class JobStepJson
         var ((queue, step), keyspace) = (JobStep.Of(operation), operation.Keyspace);
         var body = step.Action switch
         {
-            QueueAction.Enqueue => new StepBody(Enqueue: new(queue.Name, step.Value, step.Delay, step.At, step.Id, keyspace, step.Now)),
+            QueueAction.Enqueue => new StepBody(Enqueue: new(queue.Name, step.Value, step.Delay, step.At, step.Id, keyspace, step.Now, step.Trace)),
             QueueAction.Cancel => new StepBody(CancelJob: new(queue.Name, step.Id, step.Key, keyspace)),
             _ => new StepBody(CompleteJob: new(queue.Name, step.Key!.Value, keyspace)),
         };
@@ -60,6 +60,7 @@ internal static class JobStepJson
                 "queue" => (step, place with { Queue = json.ReadText() }),
                 "keyspace" => (step, place with { Keyspace = TransactionReader.ReadKeyspace(json) }),
                 "id" => (step with { Id = json.ReadText() }, place),
+                "trace" => (step with { Trace = json.ReadText() }, place),
                 "key" => (step with { Key = json.ReadText(ValueText.ParseKey) }, place),
                 "delay" => (step with { Delay = json.ReadText(ValueText.ParseDuration) }, place),
                 "at" => (step with { At = json.ReadText(ValueText.ParseTime) }, place),

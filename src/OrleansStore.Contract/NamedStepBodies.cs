@@ -47,9 +47,10 @@ internal sealed record PatchDocumentBody(
 /// <param name="Id">No job is added while another one with this id waits for its first attempt.</param>
 /// <param name="Keyspace">The keyspace of the queue, if it is not that of the request.</param>
 /// <param name="Now">Replaces the time of a store for tests. Other stores ignore it.</param>
+/// <param name="Trace">The W3C trace parent that the attempts continue. The default is the header <c>traceparent</c>.</param>
 internal sealed record EnqueueStepBody(
     string Queue, [property: JsonConverter(typeof(RawJsonConverter))] JsonElement Value, TimeSpan? Delay = null, WallTime? At = null, string? Id = null,
-    string? Keyspace = null, WallTime? Now = null);
+    string? Keyspace = null, WallTime? Now = null, string? Trace = null);
 
 /// <summary>Deletes a job. The transaction also succeeds if there is none.</summary>
 /// <param name="Queue">The name of the queue, as plain text.</param>

@@ -5,7 +5,7 @@ using System.Text.Unicode;
 namespace OrleansStore.Contract;
 
 /// <summary>Rights for the keys and lock names that start with a prefix.</summary>
-/// <param name="Rights"><c>read</c>, <c>write</c> or <c>lock</c>. The right to write includes the right to read.</param>
+/// <param name="Rights"><c>read</c>, <c>write</c>, <c>lock</c> or <c>enqueue</c>. The right to write includes those to read and to enqueue.</param>
 /// <param name="Keyspace">The name of a keyspace, or <c>*</c> for all. The default is <c>default</c>.</param>
 /// <param name="Prefix">The prefix as plain text, not percent-encoded; empty for all keys.</param>
 /// <param name="PrefixBase64">The prefix as base64, in place of <c>prefix</c>. Responses use it for a prefix that is not UTF-8.</param>

@@ -101,8 +101,9 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         ? keyspace
         : throw json.Error($"The name of a keyspace must have from 1 to {MaxKeyspaceLength} characters.");
 
-    public static Expiry ReadExpiryTime(in StrictJson json) =>
-        json.ReadText(ValueText.ParseTime) is var end && end > WallTime.Zero ? Expiry.At(end) : throw json.Error("The time must be after 1970-01-01T00:00:00Z.");
+    public static Expiry ReadExpiryTime(in StrictJson json) => json.ReadText(ValueText.ParseTime) is var end && end > WallTime.Zero
+        ? Expiry.At(end)
+        : throw json.Error("The time must be after 1970-01-01T00:00:00Z.");
 
     private static Transaction Create(in StrictJson json, ImmutableArray<Guard> guards, ImmutableArray<Operation> then, ImmutableArray<Operation> otherwise)
     {

@@ -35,7 +35,7 @@ public sealed class UndeleteTests(StoreFixture own) : IClassFixture<StoreFixture
     [InlineData("view", "", "--namespace", "view")]
     public async Task Undelete_SkipsAndCountsTheRecordsOfQueues(string space, params string[] selection)
     {
-        foreach (var key in new[] { "mail@queue/1", "mails/@queue/running/1", "mails/@queue/waiting/1" })
+        foreach (var key in new[] { "mail@queue/1", "mails/@queue/running/1", "mails/@queue/waiting/0-1" })
         {
             await RunAsync("put", key, """{"value":1}""", "--namespace", space);
         }

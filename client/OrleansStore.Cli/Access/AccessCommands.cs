@@ -68,5 +68,6 @@ internal sealed class AccessCommands : CommandGroup
     private AccessRole ReadRights(CliSession session, ParseResult arguments) =>
         _rights.Read(arguments.GetValue(_role)!, session, arguments) is var role && (role.Rights != StoreRights.None || !role.Rules.IsEmpty)
             ? role
-            : throw new UsageException("No right is given. Use --read, --write, --lock or --right. To change the roles of a user, use `ostore access user`.");
+            : throw new UsageException(
+                "No right is given. Use --read, --write, --lock, --enqueue or --right. To change the roles of a user, use `ostore access user`.");
 }

@@ -12,7 +12,8 @@ namespace OrleansStore.Cli.Access;
 /// <summary><c>ostore access can</c></summary>
 internal sealed class CanCommand : CliCommand
 {
-    private readonly Argument<string> _right = new("right") { Description = $"read, write or lock with a key, or one of {RightOptions.StoreRightNames}." };
+    private readonly Argument<string> _right =
+        new("right") { Description = $"read, write, lock or enqueue with a key, or one of {RightOptions.StoreRightNames}." };
     private readonly Argument<string?> _key = new("key") { Description = "A key, lock name or prefix.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<string?> _user = NewOption.Text("--as", "USER", "Check this user instead of your own. It needs the right admin.");
 
@@ -30,7 +31,7 @@ internal sealed class CanCommand : CliCommand
         var (keyRight, storeRight) = (AccessNames.ParseKeyRights([name], pointer: null), AccessNames.ParseStoreRights([name], pointer: null));
         if (text is null ? storeRight == StoreRights.None : keyRight == KeyRights.None)
         {
-            throw new UsageException($"Give read, write or lock with a key or prefix, or one of {RightOptions.StoreRightNames} alone.");
+            throw new UsageException($"Give read, write, lock or enqueue with a key or prefix, or one of {RightOptions.StoreRightNames} alone.");
         }
 
         var (keyspace, key) = (session.Keyspace ?? StoreKeyspace.DefaultName, RightOptions.ReadPrefix(session, text ?? ""));
@@ -71,7 +72,15 @@ internal sealed class CanCommand : CliCommand
 
     private static bool Covers(CallerInfo caller, KeyRights right, string keyspace, byte[] key)
     {
-        var (sufficient, everywhere) = right == KeyRights.Read ? (KeyRights.Read | KeyRights.Write, StoreRights.Backup) : (right, StoreRights.Admin);
+        var (sufficient, everywhere) = right switch
+        {
+            KeyRights.Read => (KeyRights.Read | KeyRights.Write, StoreRights.Backup),
+            KeyRights.Enqueue => (KeyRights.Enqueue | KeyRights.Write, StoreRights.Admin),
+            _ => (right, StoreRights.Admin),
+        };
+
+        // A queue is named as in its other commands, and the rule must cover its keys.
+        key = right == KeyRights.Enqueue && key is not ([] or [.., (byte)'/']) ? [.. key, .. "/@queue/"u8] : key;
         return Has(caller, everywhere) || caller.Rules.Any(rule =>
             (rule.Rights & sufficient) != 0 && (rule.Keyspace == keyspace || rule.Keyspace == AccessRule.AnyKeyspace)
             && key.AsSpan().StartsWith(rule.Prefix.Span));

@@ -16,6 +16,7 @@ internal sealed class RightOptions
             KeyRights.Read),
         (NewOption.Texts("--write", "PREFIX", "Read, watch and change the keys with this prefix."), KeyRights.Write),
         (NewOption.Texts("--lock", "PREFIX", "Use the locks whose names have this prefix."), KeyRights.Lock),
+        (NewOption.Texts("--enqueue", "PREFIX", "Add jobs without ids to the queues with this prefix, such as 'mails/'. It shows no job."), KeyRights.Enqueue),
     ];
 
     private readonly Option<string[]> _store = NewOption.Texts("--right", "RIGHT", $"A right for the whole store: {StoreRightNames}.");
@@ -54,5 +55,6 @@ internal sealed class RightOptions
 
     private static StoreRights Parse(string text) => AccessNames.ParseStoreRights([text], pointer: null) is not StoreRights.None and var right
         ? right
-        : throw new UsageException($"--right is '{text}'; it must be one of {StoreRightNames}. For keys, use --read, --write or --lock with a prefix.");
+        : throw new UsageException(
+            $"--right is '{text}'; it must be one of {StoreRightNames}. For keys, use --read, --write, --lock or --enqueue with a prefix.");
 }

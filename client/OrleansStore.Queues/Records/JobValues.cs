@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Client.Typed;
 using OrleansStore.Contract.Jobs;
+using OrleansStore.Names;
 
 namespace OrleansStore.Queues.Records;
 
@@ -24,15 +25,16 @@ internal sealed class JobValues<T>(JsonTypeInfo<T> typeInfo)
             : throw new ArgumentException(QueueLimits.DescribeLargeValue(buffer.WrittenCount), nameof(value));
     }
 
-    /// <summary>Returns the put of a new job.</summary>
-    /// <exception cref="ArgumentException">The value or the delay is too large.</exception>
-    public Operation CreateJob(StoredQueue queue, T value, string? id, TimeSpan delay)
+    /// <summary>Returns the step that adds a job.</summary>
+    /// <exception cref="ArgumentException">The value, the delay or the id is too large.</exception>
+    public JobStep CreateStep(StoredQueue queue, T value, string? id, TimeSpan delay)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, StoreLimits.MaxTimeToLive);
-        var (now, token) = (queue.Clock.GetUtcNow(), StoredQueue.CreateToken());
-        var trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } span ? span.Id : null;
-        return new JobRecord(Write(value), id ?? token, now, Attempts: 0, trace, Reserves: id is not null)
-            .PutAt(queue.CreateKey(delay > TimeSpan.Zero ? now + delay : now, token));
+        return new JobStep(QueueAction.Enqueue, id is null ? null : LayerName.CheckId(id), Value: Write(value), Now: queue.OwnTime)
+        {
+            Delay = delay > TimeSpan.Zero ? TimeSpan.FromMilliseconds(Math.Ceiling(delay.TotalMilliseconds)) : null,
+            Trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } span ? span.Id : null,
+        };
     }
 
     /// <exception cref="FormatException">The value does not fit the type.</exception>

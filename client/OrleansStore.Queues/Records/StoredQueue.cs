@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using OrleansStore.Client;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Contract.Jobs;
@@ -8,24 +7,15 @@ namespace OrleansStore.Queues.Records;
 /// <summary>A queue in one view of a store. Safe for concurrent use.</summary>
 /// <param name="Store">The view.</param>
 /// <param name="Keys">The keys, as the view names them. The operations of the server use those of the keyspace.</param>
-/// <param name="Clock">The clock for the times of jobs and for all waits.</param>
+/// <param name="Clock">The clock for all waits. Only a store for tests also takes it for the times of jobs.</param>
 internal sealed record StoredQueue(IStore Store, QueueKeys Keys, TimeProvider Clock)
 {
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
-    // It keeps the order of jobs that one process enqueues at the same reading of its clock.
-    private static int _sequence;
-    private static int _jobs = RandomNumberGenerator.GetInt32(int.MaxValue);
 
     public WallTime Now => QueueKeys.ToWall(Clock.GetUtcNow());
 
     /// <summary>The time that replaces the server's; null unless the program has a clock of its own.</summary>
     public WallTime? OwnTime => Clock == TimeProvider.System ? null : Now;
-
-    public static string CreateToken() => QueueKeys.CreateToken(Interlocked.Increment(ref _jobs), RandomNumberGenerator.GetHexString(24, lowercase: true));
-
-    public StoreKey CreateKey(DateTimeOffset due, string token) =>
-        QueueKeys.JobAt(Keys.Waiting, QueueKeys.KeyStartOf(due, FormattableString.Invariant($"{Interlocked.Increment(ref _sequence):x8}")), token);
 
     public StoreKey ToView(StoreKey key) => StorePlace.Of(Store).Localize(key);
 
@@ -43,6 +33,21 @@ internal sealed record StoredQueue(IStore Store, QueueKeys Keys, TimeProvider Cl
         catch (StoreException error) when (error.Code == ErrorCode.BadRequest)
         {
             throw new ArgumentException(error.Message, error);
+        }
+    }
+
+    /// <summary>Returns whether a job with an id waits for its first attempt.</summary>
+    public async ValueTask<bool> IsWaitingAsync(string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var question = new Transaction([JobStep.GuardOf(Keys, id, exists: true)], []);
+            return await Store.CommitAsync(question, cancellationToken).ConfigureAwait(false) is WriteOutcome.Applied;
+        }
+        catch (OutcomeUnknownException unknown)
+        {
+            // An unknown outcome of this read must not be mistaken for an unknown outcome of the caller's transaction.
+            throw new StoreException(ErrorCode.Unavailable, $"The read of the job '{id}' timed out. Nothing was written.", true, unknown.InnerException);
         }
     }
 

@@ -7,7 +7,7 @@ namespace OrleansStore.Contract.Jobs;
 /// <summary>The value of a job's record. This is a stored format, in which other programs need to write only the value.</summary>
 /// <param name="Value">The payload.</param>
 /// <param name="Id">The id, which stays when the job moves.</param>
-/// <param name="EnqueuedAt">The time of the enqueuing caller.</param>
+/// <param name="EnqueuedAt">When it was added.</param>
 /// <param name="Attempts">The number of claims. It is raised before a handler runs, so that it also counts attempts that kill their worker.</param>
 /// <param name="Trace">The W3C trace parent of the enqueuing caller.</param>
 /// <param name="Reserves">True while the id of the job prevents a second one.</param>
@@ -19,7 +19,7 @@ internal sealed record JobRecord(
     [property: JsonConverter(typeof(RawJsonConverter))] JsonElement Value, string? Id = null, DateTimeOffset? EnqueuedAt = null, int? Attempts = null,
     string? Trace = null, bool Reserves = false, string? Error = null, bool Lost = false, ClaimTerms? Claim = null, WallTime? ScheduledFor = null)
 {
-    private const int MaxTraceLength = 256;
+    public const int MaxTraceLength = 256;
 
     /// <summary>Returns null if the record is no job. It cuts the texts to their limits, so that the job can always be written again.</summary>
     public static JobRecord? TryParse(ReadOnlySpan<byte> json) => QueueJson.TryReadRecord<JobRecord>(json) is { } record

@@ -13,10 +13,11 @@ namespace OrleansStore.Contract.Jobs;
 /// <param name="Delay">How long a new job waits.</param>
 /// <param name="At">When a new job is due.</param>
 /// <param name="Now">Replaces the time of a store for tests.</param>
+/// <param name="Trace">The W3C trace parent of a new job.</param>
 internal sealed record JobStep(
     [property: JsonConverter(typeof(JsonNumberEnumConverter<QueueAction>))] QueueAction Action, string? Id = null, StoreKey? Key = null,
     [property: JsonConverter(typeof(RawJsonConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] JsonElement Value = default,
-    TimeSpan? Delay = null, WallTime? At = null, WallTime? Now = null)
+    TimeSpan? Delay = null, WallTime? At = null, WallTime? Now = null, string? Trace = null)
 {
     /// <summary>Returns the step that an operation carries, and its queue.</summary>
     /// <exception cref="StoreException">The step is invalid.</exception>
@@ -57,6 +58,7 @@ internal sealed record JobStep(
         var mistake = this switch
         {
             { Id: { } id } when !LayerName.IsId(id) => LayerName.InvalidId,
+            { Trace.Length: > JobRecord.MaxTraceLength } => $"A trace parent has at most {JobRecord.MaxTraceLength} characters.",
             { Action: QueueAction.Enqueue, Value.ValueKind: JsonValueKind.Undefined } => "The member 'value' is missing.",
             { Action: QueueAction.Enqueue, Delay: not null, At: not null } => "Give either 'delay' or 'at'.",
             { Action: QueueAction.Enqueue } => Delay < TimeSpan.Zero || Delay > StoreLimits.MaxTimeToLive ? "A delay is from 0 to 100 years." : null,

@@ -64,11 +64,7 @@ internal sealed class QueueKeys
     public static byte[] EndOfDue(byte[] state, WallTime now) => [.. state, .. Encoding.UTF8.GetBytes(Format(ToDate(now + TimeSpan.FromMilliseconds(1))))];
 
     /// <summary>Returns the time of a job's key. A key that another program wrote without a time is due at once.</summary>
-    public static WallTime TimeOf(byte[] state, StoreKey key) => key.Bytes.Span[state.Length..] is { Length: >= TimeLength } rest
-        && DateTimeOffset.TryParseExact(
-            Encoding.UTF8.GetString(rest[..TimeLength]), TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-        ? ToWall(time)
-        : WallTime.Zero;
+    public static WallTime TimeOf(byte[] state, StoreKey key) => FindTime(state, key) ?? WallTime.Zero;
 
     /// <summary>Returns the token of a job. A key without one yields the same token each time, which the job keeps from its next move on.</summary>
     public static string TokenOf(StoreKey key) => key.Bytes.Span is { Length: > TokenLength + 2 } bytes
@@ -95,6 +91,11 @@ internal sealed class QueueKeys
     /// <summary>Returns the prefix of the state that a key is in; null if it is not the key of a job of this queue.</summary>
     public byte[]? StateOf(StoreKey key) => IsIn(Waiting, key) ? Waiting : IsIn(Running, key) ? Running : IsIn(Dead, key) ? Dead : null;
 
+    /// <summary>Whether the queue can use a key below it. A waiting job needs a time, or <c>0</c> for at once.</summary>
+    public bool IsUsable(StoreKey key) => IsIn(Waiting, key)
+        ? key.Bytes.Span[Waiting.Length..] is [(byte)'0'] or [(byte)'0', (byte)'-', ..] || FindTime(Waiting, key) is not null
+        : IsIn(Running, key) || IsIn(Dead, key) || IsIn(Schedules, key) || IsIn(Below("ids/"), key);
+
     /// <exception cref="ArgumentException">The id is invalid.</exception>
     public StoreKey Reservation(string id) => new(NamespaceId.Default, Below($"ids/{LayerName.EncodeId(id)}"));
 
@@ -109,6 +110,12 @@ internal sealed class QueueKeys
         && reservation[(start + Marker.Length)..] is var rest && All.Length + rest.Length <= StoreLimits.MaxKeyBytes
             ? new StoreKey(NamespaceId.Default, (byte[])[.. All, .. rest])
             : null;
+
+    private static WallTime? FindTime(byte[] state, StoreKey key) => key.Bytes.Span[state.Length..] is { Length: >= TimeLength } rest
+        && DateTimeOffset.TryParseExact(
+            Encoding.UTF8.GetString(rest[..TimeLength]), TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? ToWall(time)
+        : null;
 
     private static string Format(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 

@@ -4,6 +4,7 @@ using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Requests.Steps;
+using OrleansStore.Service.Routing.Jobs;
 
 namespace OrleansStore.Files.Requests;
 
@@ -18,9 +19,10 @@ internal sealed class TransactionRequests : IStepTarget
     /// <param name="trace">The W3C trace parent that new jobs keep; null for none.</param>
     /// <exception cref="StoreException">A step on a file is invalid.</exception>
     public static StoreRequest<StoreReply<WriteResult>> Of(
-        Transaction transaction, RequestIdentity identity, int maxValueBytes = StoreLimits.DefaultMaxValueBytes, string? trace = null) => transaction.HasRoles
-        ? new StepRequest(transaction, identity, Target) { MaxValueBytes = maxValueBytes, Trace = trace }
-        : Target.CreateCommit(transaction, identity);
+        Transaction transaction, RequestIdentity identity, int maxValueBytes = StoreLimits.DefaultMaxValueBytes, string? trace = null) =>
+        RawJobs.Mark(transaction) is { HasRoles: true } marked
+            ? new StepRequest(marked, identity, Target) { MaxValueBytes = maxValueBytes, Trace = trace }
+            : Target.CreateCommit(transaction, identity);
 
     public StoreRequest<StoreReply<WriteResult>> CreateCommit(Transaction transaction, RequestIdentity identity) => transaction.UsesFiles
         ? new FileTransactionRequest(

@@ -46,7 +46,7 @@ internal sealed class FileCall(Func<string, ReadTerms, ValueTask<(IStoreService 
         DeleteFile delete => await ChangeAsync(new DeleteFileRequest(delete.Path, TermsOf(delete.Terms))),
         DeleteFiles delete => await AnswerAsync(new DeleteFilesRequest(OfFiles(delete.Deletion)), static result => result),
         CommitFiles commit => await AnswerAsync<StoreReply<WriteResult>, WriteResult>(
-            () => TransactionRequests.Of(ValueSizes.Checked(commit.Transaction), commit.Identity, trace: TraceParent.Current),
+            () => TransactionRequests.Of(ValueSizes.Checked(commit.Transaction), commit.Identity),
             static reply => ValueTask.FromResult(reply.Result),
             Linearizable),
         _ => await TranslateUploadAsync(message) ?? await TranslateVersionsAsync(message),

@@ -61,9 +61,8 @@ internal sealed class LocalRouter(StoreEngine engine, string keyspace, GrainCred
 
     public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout)
     {
-        var request = transaction is { HasRoles: true }
-            ? TransactionRequests.Of(transaction, callersId, trace: TraceParent.Current)
-            : new CommitRequest(transaction, callersId);
+        // Steps on files have a message of their own.
+        var request = transaction is { UsesFiles: false } ? TransactionRequests.Of(transaction, callersId) : new CommitRequest(transaction, callersId);
         return RunAsync(request, timeout, Tracked, static reply => reply, NoWrite);
     }
 

@@ -20,7 +20,8 @@ internal static class KeyedWrites
     public static async Task RefuseAsync(Exchange exchange, StoreKey key, WriteResult result, bool isDocument = false)
     {
         if (result.Status == WriteStatus.PreconditionFailed
-            && await (isDocument ? PresentRecord.FindDocumentRevisionAsync(exchange, key) : PresentRecord.FindRevisionAsync(exchange, key)) is { Value: > 0 } present)
+            && await (isDocument ? PresentRecord.FindDocumentRevisionAsync(exchange, key) : PresentRecord.FindRevisionAsync(exchange, key))
+                is { Value: > 0 } present)
         {
             exchange.Response.Headers.ETag = Texts.EntityTag(present);
         }

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Files.Requests;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Conditions;
 using OrleansStore.Http.Replies;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.KeyValue;
 
@@ -62,7 +62,7 @@ internal static class WriteHandler
     private static async Task WriteAsync(Exchange exchange, Operation operation, ImmutableArray<Guard> guards)
     {
         var transaction = new Transaction(guards, [operation], exchange.Facade.Options.MaxValueBytes);
-        var reply = await exchange.ExecuteAsync(new CommitRequest(transaction.WithPreferences(exchange), exchange.Identity), isWrite: true);
+        var reply = await exchange.ExecuteAsync(TransactionRequests.Of(transaction.WithPreferences(exchange), exchange.Identity), isWrite: true);
         exchange.Identify(reply.Bucket, reply.RequestId);
         await (reply.Result.Status != WriteStatus.Applied ? KeyedWrites.RefuseAsync(exchange, operation.Key, reply.Result)
             : operation.Kind == OperationKind.Delete ? Reply.NoContentAsync(exchange)

@@ -32,7 +32,7 @@ internal static class QueueRoutes
         api.Get($"{Queue}/jobs", "listJobs", Handle(QueueAction.ListJobs), "Lists the jobs in one state.")
             .With(Name, State, Limit, Cursor, Now).Returns<JobsAnswer>();
         Post(QueueAction.Enqueue, "enqueueJob", "Adds a job.").With(Idempotency).Returns<EnqueueAnswer>().Fails(QuotaExceeded)
-            .WithDescription("Within a transaction, put `{\"value\":…}` under the key `NAME/@queue/waiting/TIME-UNIQUE` instead.");
+            .WithDescription("Within a transaction, use the step `enqueue` instead.");
         Post(QueueAction.Claim, "claimJobs", "Starts attempts at due jobs.").With(Idempotency).Returns<ClaimAnswer>()
             .WithDescription("Renew each claim before its `visibility` ends. If the answer is lost, a repetition with the same id gets the same jobs.");
         Post(QueueAction.Renew, "renewJob", "Extends the claim of a running job.").Returns<AttemptAnswer>().Fails(LockLost);

@@ -1,6 +1,7 @@
 using OrleansStore.Service.Admission;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Jobs;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Requests;
@@ -65,7 +66,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await base.ValidateAsync(router, context, cancellationToken);
-        _plan = await WritePlanner.PlanAsync(router, transaction, cancellationToken) with { NeedsOneBucket = NeedsOneBucket };
+        _plan = await WritePlanner.PlanAsync(router, RawJobs.Admit(transaction), cancellationToken) with { NeedsOneBucket = NeedsOneBucket };
     }
 
     public override void RequireAccess(AccessCheck access)
@@ -168,7 +169,8 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         }
     }
 
-    private static void RequireAccess(AccessCheck access, Operation step)
+    /// <summary>Requires the rights for one step on records.</summary>
+    public static void RequireAccess(AccessCheck access, Operation step)
     {
         if (step.Role == StepRole.Planned)
         {

@@ -33,7 +33,14 @@ internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallT
     public override void RequireAccess(AccessCheck access)
     {
         access.OwnId(requestId);
-        access.Record(StoreAction.SettleOutcome, key);
+        if (QueueKeys.NameOf(key) is null)
+        {
+            access.Record(StoreAction.SettleOutcome, key);
+        }
+        else
+        {
+            access.OutcomeInQueue(key);
+        }
     }
 
     public override async ValueTask<StoreReply<OutcomeResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)

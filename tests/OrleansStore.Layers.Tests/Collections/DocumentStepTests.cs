@@ -81,7 +81,8 @@ public sealed class DocumentStepTests(LayerStore fixture) : IClassFixture<LayerS
     {
         await TransactAsync("{'then':[{'putDocument':{ID,'document':{},'expires':'2100-01-01T00:00:00Z','flags':7,'ttl':null}}]}");
 
-        var answers = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => SendAsync("PATCH", "1", $$"""{"m{{i}}":1}""", ("Idempotency-Key", $"{_name}{i}"))));
+        var answers = await Task.WhenAll(
+            Enumerable.Range(0, 20).Select(i => SendAsync("PATCH", "1", $$"""{"m{{i}}":1}""", ("Idempotency-Key", $"{_name}{i}"))));
 
         Assert.All(answers, answer => Assert.Equal(200, answer.Status));
         var read = (await TransactAsync("{'then':[{'getDocument':{ID}}]}")).Json.GetProperty("results")[0];
@@ -119,7 +120,8 @@ public sealed class DocumentStepTests(LayerStore fixture) : IClassFixture<LayerS
         await _rest.SendAsync("PUT", $"/v1/keyspaces/k{_name}", "{}");
         await _rest.SendAsync("PUT", $"/v1/files/{_name}/a", "text");
         await SendAsync("PUT", "1", """{"n":1}""");
-        var body = "{'then':[{'moveFile':{'from':'C/a','to':'C/b'}},{'patchDocument':{ID,'patch':{'n':2}}},{'putDocument':{ID,'keyspace':'kC','document':{}}}]}";
+        var body = "{'then':[{'moveFile':{'from':'C/a','to':'C/b'}},{'patchDocument':{ID,'patch':{'n':2}}},"
+            + "{'putDocument':{ID,'keyspace':'kC','document':{}}}]}";
 
         var first = await TransactAsync(body, ("Idempotency-Key", _name));
         await SendAsync("DELETE", "1");

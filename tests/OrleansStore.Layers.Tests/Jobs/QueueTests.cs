@@ -44,8 +44,9 @@ public sealed class QueueTests : IClassFixture<LayerStore>
 
         var records = await _store.ScanAsync().ToListAsync();
 
-        Assert.Equal(("jobs/@queue/ids/|7Ba|7D", records[1].Key.GetText()), (records[0].Key.GetText(), records[0].GetText()));
-        Assert.Matches("^jobs/@queue/waiting/20000101T000000.0000000Z-[0-9a-f]{8}{[0-9a-f]{8}}[0-9a-f]{24}$", records[1].Key.GetText());
+        Assert.Equal("jobs/@queue/ids/|7Ba|7D", records[0].Key.GetText());
+        Assert.EndsWith($"/{records[1].Key.GetText()}", records[0].GetText());
+        Assert.Matches("^jobs/@queue/waiting/20000101T000000.0009999Z-s[0-9a-f]{24}{[0-9a-f]{8}}[0-9a-f]{24}$", records[1].Key.GetText());
         Assert.Equal("""{"value":7,"id":"{a}","enqueuedAt":"2000-01-01T00:00:00+00:00","attempts":0,"reserves":true}""", records[1].GetText());
     }
 
@@ -94,7 +95,7 @@ public sealed class QueueTests : IClassFixture<LayerStore>
         await _store.Queue<string>("jobs", _clock).EnqueueAsync("text");
         await _store.PutTextAsync("jobs/@queue/waiting/0", "no JSON").ThrowIfNotApplied();
         const string WithoutId = """{"id":"","enqueuedAt":"2000-01-01","attempts":0,"value":7,"reserves":true}""";
-        await _store.PutTextAsync("jobs/@queue/waiting/1", WithoutId).ThrowIfNotApplied();
+        await _store.PutTextAsync("jobs/@queue/waiting/0-1", WithoutId).ThrowIfNotApplied();
         await _queue.EnqueueAsync(1);
 
         Assert.Equal([1], await DrainAsync(new() { MaxAttempts = 1 }));

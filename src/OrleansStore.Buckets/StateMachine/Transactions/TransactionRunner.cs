@@ -185,7 +185,8 @@ internal sealed class TransactionRunner(
 
         // The repetition of a request with an intent may have other steps.
         if (answer.Operations.Length != branch.Length || !answer.Operations.Contains(OperationOutcome.Read)
-            || (transaction.Intent is not null && branch.Zip(answer.Operations).Any(static each => each.First.IsRead != (each.Second == OperationOutcome.Read))))
+            || (transaction.Intent is not null
+                && branch.Zip(answer.Operations).Any(static each => each.First.IsRead != (each.Second == OperationOutcome.Read))))
         {
             return answer;
         }

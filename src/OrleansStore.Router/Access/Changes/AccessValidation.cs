@@ -43,7 +43,7 @@ internal static class AccessValidation
 
             if (rule.Rights == KeyRights.None || (rule.Rights & ~Grants.AllKeyRights) != 0)
             {
-                throw Invalid("A rule must grant at least one of the rights read, write and lock.");
+                throw Invalid("A rule must grant at least one of the rights read, write, lock and enqueue.");
             }
 
             CheckCount(rule.Prefix.Length, StoreLimits.MaxKeyBytes, "bytes in the prefix of a rule");

@@ -4,7 +4,7 @@ namespace OrleansStore.Service.Access.Tables;
 /// <remarks>Each method takes a single right. Rules apply in every namespace that callers may use; the pipeline keeps them out of the system's.</remarks>
 internal sealed class Grants
 {
-    public const KeyRights AllKeyRights = KeyRights.Read | KeyRights.Write | KeyRights.Lock;
+    public const KeyRights AllKeyRights = KeyRights.Read | KeyRights.Write | KeyRights.Lock | KeyRights.Enqueue;
     public const StoreRights AllStoreRights = StoreRights.Monitor | StoreRights.Operate | StoreRights.Backup | StoreRights.Impersonate | StoreRights.Admin;
 
     private readonly RoleGrants[] _roles;

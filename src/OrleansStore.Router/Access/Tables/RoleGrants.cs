@@ -31,12 +31,14 @@ internal sealed class RoleGrants
         private readonly KeyRangeSet _readable = WithAny(rules, KeyRights.Read | KeyRights.Write);
         private readonly KeyRangeSet _writable = WithAny(rules, KeyRights.Write);
         private readonly KeyRangeSet _lockable = WithAny(rules, KeyRights.Lock);
+        private readonly KeyRangeSet _enqueueable = WithAny(rules, KeyRights.Enqueue | KeyRights.Write);
 
         public KeyRangeSet KeysWith(KeyRights right) => right switch
         {
             KeyRights.Read => _readable,
             KeyRights.Write => _writable,
             KeyRights.Lock => _lockable,
+            KeyRights.Enqueue => _enqueueable,
             _ => throw new ArgumentOutOfRangeException(nameof(right), right, "A check takes exactly one right."),
         };
 

@@ -13,11 +13,15 @@ internal sealed class JobPlanner(StepScope scope, StepPlan plan, string? trace, 
     private readonly Dictionary<(string?, StoreKey), (StoreRecord? Reservation, StoreRecord? Holder)> _stored = [];
     private readonly Dictionary<(string?, StoreKey), StoreKey?> _changed = [];
 
+    /// <summary>Returns the id by which a step names a job; null for none.</summary>
+    public static string? IdOf(Operation step) =>
+        step.Role switch { StepRole.Job => JobStep.Of(step).Step.Id, StepRole.NamedJob => RawJobs.FindNamed(step)!.Id, _ => null };
+
     /// <summary>Reads the ids of some steps and guards at once. The other methods need that.</summary>
     public async Task LoadAsync(IEnumerable<Operation> steps, IEnumerable<Guard> guards)
     {
-        var names = steps.Where(static step => step.Role == StepRole.Job).Select(static step => (step.Keyspace, Job: JobStep.Of(step)))
-            .Where(static each => each.Job.Step.Id is not null).Select(static each => (each.Keyspace, Key: each.Job.Queue.Reservation(each.Job.Step.Id!)))
+        var names = steps.Select(static step => (Step: step, Id: IdOf(step))).Where(static each => each.Id is not null)
+            .Select(static each => (each.Step.Keyspace, Key: JobStep.QueueOf(each.Step.Key).Reservation(each.Id!)))
             .Concat(guards.Where(static guard => guard.Role == StepRole.Job).Select(static guard => (guard.Keyspace, guard.Key)))
             .Distinct().Where(each => !_stored.ContainsKey(each)).ToArray();
         var found = new (StoreRecord?, StoreRecord?)[names.Length];
@@ -48,6 +52,21 @@ internal sealed class JobPlanner(StepScope scope, StepPlan plan, string? trace, 
         };
     }
 
+    /// <summary>Adds the put of a <see cref="StepRole.NamedJob"/> to the plan, together with the reservation of its id, unless it is refused.</summary>
+    public StepRefusal? AddNamed(Operation put)
+    {
+        var (queue, job, keyspace) = (JobStep.QueueOf(put.Key), RawJobs.FindNamed(put)!, put.Keyspace);
+        if (FindHolder(keyspace, queue.Reservation(job.Id!)) is { } holder && holder != put.Key)
+        {
+            return StepRefusal.Taken;
+        }
+
+        _changed[(keyspace, queue.Reservation(job.Id!))] = put.Key;
+        plan.Fixed.Add(Operation.Put(put.Key, QueueJson.Write(job with { Reserves = true }), put.ContentType, put.Expiry, put.Owner, put.Flags).In(keyspace));
+        plan.WriteJob(queue.Reserve(job.Id!, put.Key).In(keyspace));
+        return null;
+    }
+
     private async ValueTask<StepChoice> EnqueueAsync(string? keyspace, QueueKeys queue, JobStep step, string token)
     {
         var steps = scope.StepsOf(keyspace, queue, step.Now);
@@ -64,7 +83,7 @@ internal sealed class JobPlanner(StepScope scope, StepPlan plan, string? trace, 
             plan.WriteJob(queue.Reserve(id, key).In(keyspace));
         }
 
-        var job = new JobRecord(step.Value, step.Id ?? token, QueueKeys.ToDate(now), Attempts: 0, trace, Reserves: step.Id is not null);
+        var job = new JobRecord(step.Value, step.Id ?? token, QueueKeys.ToDate(now), Attempts: 0, step.Trace ?? trace, Reserves: step.Id is not null);
         plan.WriteJob(job.PutAt(key).In(keyspace));
         return default;
     }

@@ -11,6 +11,7 @@ internal readonly record struct StepChoice(bool IsOther, string? Holder = null)
     public Operation[] OperationsOf(Operation step) => step.Role switch
     {
         StepRole.Record => [step],
+        StepRole.NamedJob => [step.As(StepRole.Record)],
         StepRole.Job => [],
         _ when step.IsDeletion && DocumentIds.TwinOf(step.Key) is { } twin => [step.As(StepRole.Planned), step.WithKey(twin).As(StepRole.Planned)],
         _ => [step.WithKey(IsOther ? DocumentIds.TwinOf(step.Key)!.Value : step.Key).As(StepRole.Planned)],

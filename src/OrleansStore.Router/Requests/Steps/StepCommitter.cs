@@ -81,9 +81,8 @@ internal sealed class StepCommitter
     }
 
     /// <summary>Returns the result of an earlier attempt; null if there is none. Its transaction always fails, so it decides nothing.</summary>
-    public async Task<StoreReply<WriteResult>?> RecallAsync() => UsesIntent && await AskAsync(_anchor.Keyspace, _anchor.Key, []) is { Result.Note: not null } reply
-        ? await TranslateAsync(reply, sent: null)
-        : null;
+    public async Task<StoreReply<WriteResult>?> RecallAsync() =>
+        UsesIntent && await AskAsync(_anchor.Keyspace, _anchor.Key, []) is { Result.Note: not null } reply ? await TranslateAsync(reply, sent: null) : null;
 
     private StoreKey AnchorOf(Operation job) => QueueIntent.AnchorOf(JobStep.QueueOf(job.Key), _identity.Id, _scope.Principal);
 

@@ -35,7 +35,7 @@ internal sealed record StepNote(bool Succeeded, ImmutableArray<StepChoice> Choic
     private WriteStatus Status => Refusal switch
     {
         null => WriteStatus.Applied,
-        StepRefusal.Guard => WriteStatus.PreconditionFailed,
+        StepRefusal.Guard or StepRefusal.Taken => WriteStatus.PreconditionFailed,
         StepRefusal.Missing => WriteStatus.NotFound,
         StepRefusal.Lost => WriteStatus.LockLost,
         _ => WriteStatus.InvalidDocument,
@@ -129,13 +129,17 @@ internal sealed record StepNote(bool Succeeded, ImmutableArray<StepChoice> Choic
         return (choice.IsOther ? OperationOutcome.Waiting : OperationOutcome.Created, new StepResult { Records = [job] });
     }
 
-    private WriteResult ToRejection(WriteResult result) => new(Status, result.Revision) { FailedGuard = Refusal == StepRefusal.Guard ? Index : null };
+    private WriteResult ToRejection(WriteResult result) =>
+        new(Status, result.Revision) { FailedGuard = Refusal switch { StepRefusal.Guard => Index, StepRefusal.Taken => 0, _ => null } };
 
     private StoreException ErrorOf(Operation step) => Refusal switch
     {
         StepRefusal.Lost => new(
             ErrorCode.LockLost,
             $"Step {Index} completes a job whose attempt is over. It has ended, or the job was cancelled or given to another worker. Nothing changed."),
+        StepRefusal.Taken => new(
+            ErrorCode.PreconditionFailed,
+            $"Step {Index} puts a job whose id belongs to one that is waiting. Nothing changed. The step 'enqueue' would skip such a job."),
         StepRefusal.Missing => new(ErrorCode.NotFound, $"The {DocumentStepJson.Describe(step.Key)} does not exist, so it cannot be patched. Nothing changed."),
         StepRefusal.NotAnObject => new(
             ErrorCode.InvalidDocument, $"The {DocumentStepJson.Describe(step.Key)} is not a JSON object, so it can only be replaced. Nothing changed."),

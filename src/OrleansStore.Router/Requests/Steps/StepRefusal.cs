@@ -20,4 +20,7 @@ internal enum StepRefusal : byte
 
     /// <summary>The attempt of a completed job is over.</summary>
     Lost = 6,
+
+    /// <summary>The id of a job that the caller puts itself belongs to another one.</summary>
+    Taken = 7,
 }

@@ -36,9 +36,6 @@ internal sealed class StepRequest(Transaction transaction, RequestIdentity ident
 
     private IEnumerable<Guard> Guards => transaction.Guards.Where(static guard => guard.Role != StepRole.Record);
 
-    private bool NeedsPlan => Steps.Any(static step => step.Role == StepRole.Job || DocumentPlanner.NeedsPlan(step))
-        || Guards.Any(static guard => guard.Role == StepRole.Job || DocumentIds.TwinOf(guard.Key) is not null);
-
     /// <summary>Creates a translated transaction.</summary>
     /// <exception cref="StoreException">It exceeds a limit, or changes a key twice.</exception>
     public static Transaction Create(List<Guard> guards, List<Operation> operations)
@@ -71,7 +68,7 @@ internal sealed class StepRequest(Transaction transaction, RequestIdentity ident
         var ids = 0;
         foreach (var step in Steps)
         {
-            ids += step.Role == StepRole.Job && JobStep.Of(step).Step.Id is not null ? 1 : 0;
+            ids += JobPlanner.IdOf(step) is not null && step.Role == StepRole.Job ? 1 : 0;
             Check(step);
             await OpenAsync(step.Keyspace);
         }
@@ -109,6 +106,15 @@ internal sealed class StepRequest(Transaction transaction, RequestIdentity ident
         {
             RequireAccess(In(access, step.Keyspace), step);
         }
+
+        // A plan has only one branch, but a transaction needs the rights of both.
+        foreach (var step in transaction.HasOtherwise ? transaction.AllOperations : [])
+        {
+            if (step is { Role: StepRole.Record, Key.Namespace.BelongsToFiles: false })
+            {
+                CommitRequest.RequireAccess(step.Keyspace is null ? access : access.InUnopened(step.Keyspace), step);
+            }
+        }
     }
 
     public override void RequireOpen(KeyspaceRouter router)
@@ -122,7 +128,7 @@ internal sealed class StepRequest(Transaction transaction, RequestIdentity ident
     public override async ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         var scope = new StepScope(router, _keyspaces, context, cancellationToken);
-        if (!NeedsPlan)
+        if (!NeedsPlan(router))
         {
             await ImplicitCollections.CreateAsync(scope, transaction.AllOperations);
             var commit = target.CreateCommit(transaction, identity);
@@ -137,7 +143,10 @@ internal sealed class StepRequest(Transaction transaction, RequestIdentity ident
             _ = await scope.ReadAsync(keyspace: null, Steps.FirstOrDefault()?.Key ?? Guards.First().Key);
         }
 
-        return await new StepRun(scope, target, transaction, identity) { MaxValueBytes = MaxValueBytes, Trace = Trace }.RunAsync();
+        // A transaction that only reads can run again. Only an idempotency key lets its caller ask for the outcome later.
+        var needsId = !transaction.IsReadOnly || identity.Id.Form != RequestIdForm.Session;
+        var planned = await new StepRun(scope, target, transaction, needsId ? identity : default) { MaxValueBytes = MaxValueBytes, Trace = Trace }.RunAsync();
+        return needsId ? planned : planned with { RequestId = identity.Id };
     }
 
     public override string StatusOf(StoreReply<WriteResult> result) => Enum.GetName(result.Result.Status)!;
@@ -167,7 +176,7 @@ internal sealed class StepRequest(Transaction transaction, RequestIdentity ident
     private static void RequireOnAllKeys(AccessCheck access, StoreAction action, StepRole role, StoreKey key)
     {
         access.Record(action, key);
-        if (role != StepRole.Job && DocumentIds.TwinOf(key) is { } twin)
+        if (role is StepRole.Document or StepRole.Patch && DocumentIds.TwinOf(key) is { } twin)
         {
             access.Record(action, twin);
         }
@@ -175,7 +184,7 @@ internal sealed class StepRequest(Transaction transaction, RequestIdentity ident
 
     private static void Check(Operation step)
     {
-        if (step.Role == StepRole.Job)
+        if (step.Role is StepRole.Job or StepRole.NamedJob)
         {
             return;
         }
@@ -208,6 +217,10 @@ internal sealed class StepRequest(Transaction transaction, RequestIdentity ident
     }
 
     private static StoreException Invalid(string message) => new(ErrorCode.BadRequest, message);
+
+    // At feature level 9, the put of a job stays as it is, because its repetition may reach a silo of release 0.9.
+    private bool NeedsPlan(KeyspaceRouter router) => Guards.Any(static guard => guard.Role == StepRole.Job || DocumentIds.TwinOf(guard.Key) is not null)
+        || Steps.Any(step => step.Role == StepRole.NamedJob ? router.Environment.KnowsIntents : step.Role == StepRole.Job || DocumentPlanner.NeedsPlan(step));
 
     private AccessCheck In(AccessCheck access, string? keyspace) => keyspace is null ? access : access.In(_keyspaces[keyspace].CheckedKeyspace);
 }

@@ -4,7 +4,7 @@ using OrleansStore.Service.Routing.Calls;
 namespace OrleansStore.Service.Requests.Steps;
 
 /// <summary>Plans a transaction from reads and the clock, and commits it. It plans again until the timeout if another write came between.</summary>
-/// <remarks>A failed pin must not select the second branch. The router therefore chooses the branch, and commits it with guards that prove its choice.</remarks>
+/// <remarks>A failed pin must not select the second branch. So the router chooses the branch, and commits it with guards that prove its choice.</remarks>
 internal sealed class StepRun(StepScope scope, IStepTarget target, Transaction request, RequestIdentity identity)
 {
     private const int MaxPauseMilliseconds = 100;
@@ -85,7 +85,12 @@ internal sealed class StepRun(StepScope scope, IStepTarget target, Transaction r
                 continue;
             }
 
-            var (choice, refusal) = step.Role == StepRole.Job ? await jobs.AddAsync(step, () => _committer.TokenOf(succeeded, index)) : documents.Add(step);
+            var (choice, refusal) = step.Role switch
+            {
+                StepRole.Job => await jobs.AddAsync(step, () => _committer.TokenOf(succeeded, index)),
+                StepRole.NamedJob => (default, jobs.AddNamed(step)),
+                _ => documents.Add(step),
+            };
             if (refusal is not null)
             {
                 return new StepNote(succeeded, []) { Refusal = refusal, Index = index };

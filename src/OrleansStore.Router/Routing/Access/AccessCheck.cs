@@ -111,15 +111,10 @@ internal readonly ref struct AccessCheck
     /// <summary>Requires the rights to change the jobs of a queue.</summary>
     /// <param name="keys">The prefix of all keys of the queue.</param>
     /// <param name="onlyEnqueues">Whether the request only adds a job without an id, which reveals nothing about other jobs.</param>
-    public void Queue(ReadOnlyMemory<byte> keys, bool onlyEnqueues)
-    {
-        if (!onlyEnqueues)
-        {
-            Records(StoreAction.Scan, NamespaceId.Default, keys);
-        }
+    public void Queue(ReadOnlyMemory<byte> keys, bool onlyEnqueues) => Range(onlyEnqueues ? KeyRights.Enqueue : KeyRights.Write, keys);
 
-        Records(StoreAction.DeleteRange, NamespaceId.Default, keys);
-    }
+    /// <summary>Requires the right to query the outcome of the caller's own request on a queue.</summary>
+    public void OutcomeInQueue(StoreKey key) => Key(KeyRights.Enqueue, key);
 
     /// <summary>Requires for the path of a file the right that the key with the same bytes needs.</summary>
     public void File(StoreAction action, StoreKey name) => Record(action, new StoreKey(NamespaceId.Default, name.Bytes));
@@ -298,6 +293,12 @@ internal readonly ref struct AccessCheck
     public void Enter(string keyspace)
     {
         var caller = _decision.Caller;
+        if (keyspace != Keyspace.DefaultName && new KeyspaceRights(caller, keyspace).MayEnqueue)
+        {
+            // This right shows nothing else of the keyspace, so it does not count as some right.
+            return;
+        }
+
         if (keyspace != Keyspace.DefaultName)
         {
             RequireSomeRight(keyspace);

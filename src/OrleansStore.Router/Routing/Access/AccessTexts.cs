@@ -10,6 +10,7 @@ internal static class AccessTexts
         KeyRights.Read => "read",
         KeyRights.Write => "write",
         KeyRights.Lock => "lock",
+        KeyRights.Enqueue => "enqueue",
         _ => throw new ArgumentOutOfRangeException(nameof(right), right, "A check takes exactly one right."),
     };
 

@@ -8,6 +8,8 @@ internal readonly struct KeyspaceRights(Caller caller, string keyspace)
     /// <summary>Whether the caller may learn that the keyspace exists.</summary>
     public bool MayEnter => caller.Grants.Has(StoreRights.Monitor) || HasAny(KeyRights.Read) || HasAny(KeyRights.Lock);
 
+    public bool MayEnqueue => HasAny(KeyRights.Enqueue);
+
     public bool MayGrantLeases => HasAny(KeyRights.Write) || HasAny(KeyRights.Lock);
 
     public bool Covers(KeyRights right, ReadOnlySpan<byte> key) => caller.Grants.Covers(keyspace, right, key);

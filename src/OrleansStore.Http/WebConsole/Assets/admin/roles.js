@@ -7,7 +7,7 @@ import { checkboxes, field, input } from '../ui/forms.js';
 import { badge, button, card, code, rowButton, table } from '../ui/widgets.js';
 
 const STORE_RIGHTS = ['monitor', 'operate', 'backup', 'impersonate', 'admin'];
-const KEY_RIGHTS = ['read', 'write', 'lock'];
+const KEY_RIGHTS = ['read', 'write', 'lock', 'enqueue'];
 
 const pathOf = name => `v1/access/roles/${segment(name)}`;
 
