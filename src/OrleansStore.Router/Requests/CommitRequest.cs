@@ -96,20 +96,11 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         }
     }
 
-    public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
-    {
-        var noted = context.MovesJobs ? Task.CompletedTask : NoteQueuesAsync(context.Timeout / 10);
-        var reply = OnlyRecalls || (RecallsIfDivided && (_plan.Split is not null || _plan.SpansSlots))
-            ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
-            : _plan.Router.Writer.WriteAsync(_plan, identity, context with { OmitsRevision = transaction.OmitsRevision }, cancellationToken);
-        return noted.IsCompleted ? reply : AfterAsync(noted, reply);
-
-        static async ValueTask<StoreReply<WriteResult>> AfterAsync(Task noted, ValueTask<StoreReply<WriteResult>> reply)
-        {
-            await noted;
-            return await reply;
-        }
-    }
+    /// <remarks>A batch is not checked for twins, because an import must restore both.</remarks>
+    public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
+        NeedsOneBucket || OnlyRecalls || !transaction.AllOperations.Any(TwinCheck.AppliesTo)
+            ? WriteAsync(context, cancellationToken)
+            : CheckAndWriteAsync(router, context, cancellationToken);
 
     public override StoreReply<WriteResult> Mask(StoreReply<WriteResult> result, KeyspaceRouter router, in RequestContext context)
     {
@@ -131,6 +122,29 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         : _plan.Router.Quotas.TryTake(_plan.Transaction);
 
     protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.Environment.ThrottledWrite());
+
+    private async ValueTask<StoreReply<WriteResult>> CheckAndWriteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
+    {
+        var started = router.Now;
+        return await TwinCheck.FindRefusalAsync(router, transaction, context, cancellationToken) is { } refusal
+            ? new(_plan.Bucket, identity.Id, refusal)
+            : await WriteAsync(context.After(router.Now - started), cancellationToken);
+    }
+
+    private ValueTask<StoreReply<WriteResult>> WriteAsync(RequestContext context, CancellationToken cancellationToken)
+    {
+        var noted = context.MovesJobs ? Task.CompletedTask : NoteQueuesAsync(context.Timeout / 10);
+        var reply = OnlyRecalls || (RecallsIfDivided && (_plan.Split is not null || _plan.SpansSlots))
+            ? _plan.Router.Writer.RecallAsync(_plan, identity.Id, context, cancellationToken)
+            : _plan.Router.Writer.WriteAsync(_plan, identity, context with { OmitsRevision = transaction.OmitsRevision }, cancellationToken);
+        return noted.IsCompleted ? reply : AfterAsync(noted, reply);
+
+        static async ValueTask<StoreReply<WriteResult>> AfterAsync(Task noted, ValueTask<StoreReply<WriteResult>> reply)
+        {
+            await noted;
+            return await reply;
+        }
+    }
 
     private Task NoteQueuesAsync(TimeSpan patience) =>
         _plan.Keyspaces is { } keyspaces ? NoteQueuesAsync(keyspaces, patience) : _plan.Router.QueueNames.NoteAsync(_plan.Transaction, patience);

@@ -47,7 +47,10 @@ public sealed class DocumentStepTests(LayerStore fixture) : IClassFixture<LayerS
 
         Assert.Equal("""{"n":2,"m":3}""", (await SendAsync("GET", "a b")).Text);
         Assert.Equal(["a b"], await ListKeysAsync());
-        await fixture.Client.WriteAsync($"{_name}/@doc/a%20b", """{"n":4}""");
+        var twin = Operation.Put($"{_name}/@doc/a%20b", """{"n":4}""");
+        var refusal = await Assert.ThrowsAsync<StoreException>(async () => await fixture.Client.CommitAsync(Transaction.Of(twin)));
+        Assert.Equal(ErrorCode.InvalidDocument, refusal.Code);
+        await fixture.Client.PutManyAsync([twin, Operation.Put($"{_name}/other", "")]);
         Assert.Equal("""{"n":4}""", (await SendAsync("GET", "a b")).Text);
         Assert.Equal(204, (await SendAsync("DELETE", "a b")).Status);
         Assert.Empty(await ListKeysAsync());
