@@ -19,7 +19,7 @@ internal static class DocumentIds
         suffix.AsSpan().ContainsAny('%', '|') && KeyText.Decode(suffix) is var id && KeyText.Encode(id) == suffix ? id : suffix;
 
     /// <summary>Returns the key at which a new document is stored.</summary>
-    /// <remarks>The escapes can take it beyond <see cref="IndexLimits.MaxIdBytes"/>. Only a literal key can have such a document, and a put is refused.</remarks>
+    /// <remarks>The escapes can take it beyond <see cref="IndexLimits.MaxIdBytes"/>. Such a document fits only under its literal key.</remarks>
     /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>: no document can have this id.</exception>
     public static StoreKey KeyOf(ReadOnlySpan<byte> collection, string id)
     {

@@ -17,7 +17,10 @@ public sealed class ContractTests
     private const string Path = "/v1/collections/samples";
 
     private static readonly string[] Pieces =
-        ["a", "Z", "7", " ", "|", "%", "%20", "|7C", "/", "{", "}", "{k}", "+", "?", "#", "&", "\"", "\\", "$", ".", "@doc", "é", "日本", "😀", "\t", "\u0001"];
+    [
+        "a", "Z", "7", " ", "|", "%", "%20", "|7C", "/", "{", "}", "{k}", "+", "?", "#", "&", "\"", "\\", "$", ".", "@doc",
+        "é", "日本", "😀", "\t", "\u0001",
+    ];
 
     private interface ICaller
     {
