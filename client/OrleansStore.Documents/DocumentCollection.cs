@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using OrleansStore.Client;
 using OrleansStore.Documents.Calls;
 using OrleansStore.Documents.Declarations;
-using OrleansStore.Documents.Records;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Client;
 using OrleansStore.Client.Transactions;
-using OrleansStore.Documents.Records;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents.Calls;

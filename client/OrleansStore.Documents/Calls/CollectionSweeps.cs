@@ -1,7 +1,6 @@
 using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using OrleansStore.Client;
-using OrleansStore.Documents.Records;
 using OrleansStore.Indexes;
 
 namespace OrleansStore.Documents.Calls;

@@ -40,7 +40,11 @@ internal sealed class DocumentWriter<T>(StoredCollection collection, DocumentCod
         var all = documents.Take(PutManyExtensions.MaxPuts + 1).ToList();
         var schema = await collection.DeclareAsync(prefersNearby: false, cancellationToken).ConfigureAwait(false);
         var puts = all.ConvertAll(each => PutOf(each.Key, each.Value, timeToLive, schema));
-        await (schema.HasUniqueVersions ? collection.RequireCompatibleAsync(cancellationToken) : default).ConfigureAwait(false);
+        if (schema.HasUniqueVersions)
+        {
+            await collection.RequireCompatibleAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         var results = await collection.Store.TryPutManyAsync(await LocateAsync(puts, cancellationToken).ConfigureAwait(false), null, cancellationToken)
             .ConfigureAwait(false);
         var named = results.Select((result, i) =>
