@@ -27,9 +27,9 @@ public sealed class JobQueue<T>
 
     /// <inheritdoc cref="QueueTransaction{T}.EnqueueAsync"/>
     public async ValueTask<bool> EnqueueAsync(T value, TimeSpan delay = default, string? id = null, CancellationToken cancellationToken = default) =>
-        await (id is null
-            ? _queue.Store.TransactAsync(transaction => In(transaction).EnqueueAsync(value, delay, id, cancellationToken), cancellationToken)
-            : _queue.EnqueueOnceAsync(_values.CreateStep(_queue, value, id, delay), cancellationToken)).ConfigureAwait(false);
+        id is null
+            ? await _queue.Store.TransactAsync(round => In(round).EnqueueAsync(value, delay, id, cancellationToken), cancellationToken).ConfigureAwait(false)
+            : await _queue.EnqueueOnceAsync(_values.CreateStep(_queue, value, id, delay), cancellationToken).ConfigureAwait(false);
 
     /// <summary>Adds a job that is due at once.</summary>
     [OverloadResolutionPriority(-1)]

@@ -26,8 +26,8 @@ internal sealed record DocumentStepBody(string Collection, string Id, Revision? 
 /// <param name="Exists">A condition of the transaction: whether the document exists.</param>
 /// <param name="Keyspace">The keyspace of the collection, if it is not that of the request.</param>
 internal sealed record PutDocumentBody(
-    string Collection, string Id, JsonElement Document, string? Ttl = null, WallTime? Expires = null, LeaseId? Lease = null, uint? Flags = null,
-    Revision? Revision = null, bool? Exists = null, string? Keyspace = null);
+    string Collection, string Id, IReadOnlyDictionary<string, JsonElement> Document, string? Ttl = null, WallTime? Expires = null, LeaseId? Lease = null,
+    uint? Flags = null, Revision? Revision = null, bool? Exists = null, string? Keyspace = null);
 
 /// <summary>Changes members of an existing document. It keeps its expiry, lease and flags.</summary>
 /// <param name="Collection">The name of the collection, as plain text.</param>
@@ -37,7 +37,7 @@ internal sealed record PutDocumentBody(
 /// <param name="Exists">A condition of the transaction: whether the document exists.</param>
 /// <param name="Keyspace">The keyspace of the collection, if it is not that of the request.</param>
 internal sealed record PatchDocumentBody(
-    string Collection, string Id, JsonElement Patch, Revision? Revision = null, bool? Exists = null, string? Keyspace = null);
+    string Collection, string Id, IReadOnlyDictionary<string, JsonElement> Patch, Revision? Revision = null, bool? Exists = null, string? Keyspace = null);
 
 /// <summary>Adds a job.</summary>
 /// <param name="Queue">The name of the queue, as plain text.</param>

@@ -37,6 +37,7 @@ public sealed class PipelineCoverageTests
         ["getOutcome"] = [("/v1/outcomes", """{"key":"a","requestId":"k:1"}""")],
         ["queryIndex"] = [("/v1/collections/c/query", """{"index":"i"}""")],
         ["putIndex"] = [("/v1/collections/c/indexes/i", """{"members":[{"path":["a"],"kind":"text"}]}""")],
+        ["putDocuments"] = [("/v1/collections/c/documents", """{"put":[{"id":"1","document":{}}]}""")],
         ["enqueueJob"] = [("/v1/queues/q/jobs", """{"value":1}""")],
         ["renewJob"] = [("/v1/queues/q/renew", Receipt)],
         ["completeJob"] = [("/v1/queues/q/complete", Receipt)],

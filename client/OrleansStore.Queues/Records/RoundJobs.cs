@@ -40,14 +40,14 @@ internal sealed class RoundJobs(StoredQueue queue) : IRoundPart
         var stored = IsKnown(id) || await queue.IsWaitingAsync(id, cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
-            if (!_waits.ContainsKey(id))
+            if (!_waits.TryGetValue(id, out var waits))
             {
                 transaction.In(queue.Store).DependOn(JobStep.GuardOf(queue.Keys, id, stored));
-                _waits[id] = stored;
+                _waits[id] = waits = stored;
             }
 
             var enqueues = step.Action == QueueAction.Enqueue;
-            if (_waits[id] == enqueues)
+            if (waits == enqueues)
             {
                 return false;
             }

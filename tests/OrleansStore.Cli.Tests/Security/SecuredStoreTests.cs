@@ -16,9 +16,12 @@ public sealed class SecuredStoreTests
         export OSTORE_ENDPOINTS=$(grep -o -m1 'https://127[0-9.:]*' silo.log) OSTORE_CA=tls/ca.pem
 
         export OSTORE_TOKEN=$(ostore access root-token data/root-token)
-        ostore access role create shop --write orders/ --lock orders/ --timeout 60s
+        ostore access role create shop --write orders/ --lock orders/ --enqueue mails/ --timeout 60s
         ostore access user create shop --role shop --issue-token --timeout 60s > shop.token
         ostore access mode on --timeout 60s
+
+        ostore access can enqueue mails --token-file shop.token
+        exits 8 ostore access can read mails/ --token-file shop.token
 
         # The command under the lock acts as the user of the lock, although the environment has the root token.
         ostore lock orders/1 --token-file shop.token -- \

@@ -5,6 +5,7 @@ using System.Text.Json;
 using OrleansStore.Contract.Jobs;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Embedded.Tests.Indexes;
+using OrleansStore.Files.Requests;
 using OrleansStore.Indexes;
 using OrleansStore.Service.Access.Changes;
 using OrleansStore.Service.Pipeline;
@@ -28,7 +29,7 @@ public sealed class RightsMatrixTests : IDisposable
     private const string Monitor = "monitor operator backup admin";
     private const string Operate = "operator admin";
     private const string Admin = "admin";
-    private const string Users = "reader writer locker owner stranger monitor operator backup admin";
+    private const string Users = "reader writer locker enqueuer owner stranger monitor operator backup admin";
 
     private static readonly StoreKey Key = StoreKey.FromText("{p}app/k");
     private static readonly StoreKey Public = StoreKey.FromText("{p}public");
@@ -39,9 +40,10 @@ public sealed class RightsMatrixTests : IDisposable
         (Read, "Get GetMany ScanPage ReadRange WaitForChange"),
         (Read, "Collection ListCollections QueryIndex Lookup VerifyIndex"),
         (Read, "ReadQueue"),
-        (Write, "Enqueue Claim Attempt SteerJobs Schedule"),
+        ($"enqueuer {Write}", "Enqueue"),
+        (Write, "Claim Attempt SteerJobs Schedule"),
         (Users, "ListQueues"),
-        (Write, "Commit Ordered DeletePrefix"),
+        (Write, "Commit Step Ordered DeletePrefix"),
         ("writer locker owner admin", "GetOutcome"),
         (Lock, "AcquireLock KeepLock GetLock ReleaseLock ListLocks"),
         ("owner admin", "BreakLock"),
@@ -70,7 +72,7 @@ public sealed class RightsMatrixTests : IDisposable
         new KeyspaceWish("missing") { MustExist = true }, new DatacenterChange(DatacenterChangeKind.Drain, "dc9"), ImmutableArray<string>.Empty,
         new CredentialSpec("unused"), new LocalLease(TimeSpan.FromSeconds(30)), new OrderedTransaction([OrderedStep.Put(Key, default)]),
         new CollectionChange(), new IndexQuery("email"), new IndexScan(IndexScanKind.Documents, Key.Bytes, 1, new IndexValues(People.Schema.Declare[0])),
-        new QueueQuery(),
+        new QueueQuery(), new TransactionRequests(),
     ];
 
     private static readonly Dictionary<Type, QueueCall> QueueCalls = new QueueCall[]
@@ -96,6 +98,7 @@ public sealed class RightsMatrixTests : IDisposable
         Add("reader", AccessRule.Of("{p}app/", KeyRights.Read));
         Add("writer", AccessRule.Of("{p}app/", KeyRights.Write));
         Add("locker", AccessRule.Of("{p}app/", KeyRights.Lock));
+        Add("enqueuer", AccessRule.Of("{p}app/", KeyRights.Enqueue));
         Add("owner", AccessRule.Of("{p}app/", KeyRights.Write | KeyRights.Lock, AccessRule.AnyKeyspace));
         Add("stranger", AccessRule.Of("{p}other/", KeyRights.Write | KeyRights.Lock, AccessRule.AnyKeyspace));
         _callers["monitor"] = _store.AddUser("monitor", StoreRights.Monitor);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansStore.Embedded.Tests.Indexes;
+using OrleansStore.Files.Requests;
 using OrleansStore.Indexes;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Requests.Collections;
@@ -17,6 +18,8 @@ internal static class DocumentCosts
         {
             Prepare = c => DeclareAsync(c, DistantStore.Growing),
         },
+        new("one bucket in use: put by its id", "Step", 1, 1, c => MeasureByIdAsync(c, People.Put(c.Name, c.Name, "blue").ById())),
+        new("one bucket in use: patch", "Step", 2, 2, c => MeasureByIdAsync(c, Operation.Patch(People.Put(c.Name, c.Name, "").Key, "{}"u8.ToArray()))),
         new("one bucket in use: page or count", "QueryIndex", 1, 1, c => QueryAsync(c, Page, DistantStore.Growing)),
         new("put of a new document", "Commit", 3, 3, c => c.MeasureAsync(PutOf(c.Name))) { Prepare = c => DeclareAsync(c, keyspace: null) },
         new("put that keeps its unique values", "Commit", 1, 1, async c =>
@@ -34,6 +37,12 @@ internal static class DocumentCosts
     ];
 
     private static CommitRequest PutOf(string id, string team = "red") => new(Transaction.Of(People.Put(id, id, team)), default);
+
+    private static async Task MeasureByIdAsync(Caller caller, Operation step)
+    {
+        await caller.ExecuteAsync(PutOf(caller.Name), DistantStore.Growing);
+        await caller.MeasureAsync(TransactionRequests.Of(Transaction.Of(step), default), DistantStore.Growing);
+    }
 
     private static async Task DeclareAsync(Caller caller, string? keyspace)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansStore.Contract.Jobs;
+using OrleansStore.Files.Requests;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests.Jobs;
 
@@ -17,6 +18,12 @@ internal static class JobCosts
         {
             await EnqueueAsync(c);
             await c.MeasureAsync(Of(c, QueueAction.Enqueue, new EnqueueBody(Value)));
+        }),
+        new("enqueue as a step of a transaction", "Step", 1, 1, async c =>
+        {
+            await EnqueueAsync(c);
+            var step = new JobStep(QueueAction.Enqueue, Value: Value).ToOperation(new QueueKeys(c.Name), number: 0);
+            await c.MeasureAsync(TransactionRequests.Of(Transaction.Of(step), default));
         }),
         new("claim of a worker that has waited before", "Claim", 1, 1, async c =>
         {

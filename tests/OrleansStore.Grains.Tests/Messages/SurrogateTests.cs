@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Surrogates;
 
 namespace OrleansStore.Grains.Tests.Messages;
 
@@ -32,6 +33,21 @@ public sealed class SurrogateTests : IDisposable
 
         Assert.Equal(sent.Guards.Select(Describe), received.Guards.Select(Describe));
         Assert.Equal(sent.Operations.Select(Describe), received.Operations.Select(Describe));
+    }
+
+    [Fact]
+    public void Roles_AreKept_UnderKindsThatEarlierReleasesRefuse()
+    {
+        Guard[] guards = [Guard.Exists(Key).ById(), Guard.NotExists(Key).As(StepRole.Job)];
+        Operation[] steps = [Operation.Get(Key).ById(), Operation.Patch(Key, default), Operation.Put(StoreKey.FromText("b"), default).As(StepRole.Job)];
+
+        var received = RoundTrip(new Transaction([.. guards], [.. steps]));
+
+        Assert.Equal(guards.Select(static guard => (guard.Kind, guard.Role)), received.Guards.Select(static guard => (guard.Kind, guard.Role)));
+        Assert.Equal(steps.Select(static step => (step.Kind, step.Role)), received.Operations.Select(static step => (step.Kind, step.Role)));
+        Assert.All(guards, guard => Assert.False(Enum.IsDefined(new GuardConverter().ConvertToSurrogate(guard).Kind)));
+        Assert.All(steps, step => Assert.False(Enum.IsDefined(new OperationConverter().ConvertToSurrogate(step).Kind)));
+        Assert.ThrowsAny<Exception>(() => RoundTrip(Transaction.Of(Operation.Delete(Key).As(StepRole.Planned))));
     }
 
     [Fact]

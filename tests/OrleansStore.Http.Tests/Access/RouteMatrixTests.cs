@@ -67,6 +67,8 @@ public sealed class RouteMatrixTests(AccessFixture store) : IClassFixture<Access
         ["putDocument"] = new(Writers, "/v1/collections/app/documents/2", "{}"),
         ["patchDocument"] = new(Writers, "/v1/collections/app/documents/2", "{}"),
         ["deleteDocument"] = new(Writers, "/v1/collections/app/documents/3"),
+        ["listDocuments"] = new(Readers, "/v1/collections/app/documents"),
+        ["putDocuments"] = new(Users, "/v1/collections/app/documents", """{"put":[{"id":"4","document":{}}]}"""),
         ["getFile"] = new(Readers, "/v1/files/app/a"),
         ["getFileInfo"] = new(Readers, "/v1/file-info/app/a"),
         ["listFileBlocks"] = new(Readers, "/v1/file-blocks/app/a"),

@@ -216,7 +216,7 @@ internal sealed class StepCommitter
         var isUnique = id.Key is null || TimeBasedKey.MadeAt(id.Key) is not null;
         var steps = note.FixedOperationsOf(_request);
         if (!isUnique || outcome is not { Status: OutcomeStatus.Applied, Result: { Note: null } applied } || note.Refusal is not null
-            || _request.HasOtherwise || steps.Any(static step => step.Kind is not (OperationKind.Put or OperationKind.Delete)))
+            || steps.Any(static step => step.Kind is not (OperationKind.Put or OperationKind.Delete)))
         {
             return Unknown;
         }

@@ -17,6 +17,15 @@ internal sealed class StepRun(StepScope scope, IStepTarget target, Transaction r
 
     public async Task<StoreReply<WriteResult>> RunAsync()
     {
+        if (request.HasOtherwise && !_committer.MayPlanAgain)
+        {
+            // Without a note, an outcome query could not tell which branch was applied.
+            throw new StoreException(
+                ErrorCode.NotUpgraded,
+                "A transaction with a request id can combine 'else' with a patch, a job or an id with escapes only from feature level 10 on. "
+                + "Finalize the upgrade first.");
+        }
+
         for (var round = 0; ; round++)
         {
             // The failure of an earlier plan is not remembered, so a delayed copy of that plan could still find its guards true.
