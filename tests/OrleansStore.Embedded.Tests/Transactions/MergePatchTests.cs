@@ -5,7 +5,7 @@ using OrleansStore.Service.Requests.Steps;
 
 namespace OrleansStore.Embedded.Tests.Transactions;
 
-[Trait("Category", "Quick")]
+[Trait("Category", "Unit")]
 public sealed class MergePatchTests
 {
     private static readonly string[] Names = ["a", "A", "b", "", "é", "a\"b", "😀"];
