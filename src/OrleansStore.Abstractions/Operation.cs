@@ -43,6 +43,9 @@ public sealed partial class Operation
     /// <summary>The 64-bit flags of a Consul record. <see cref="Flags"/> is their lower half.</summary>
     internal ulong WideFlags => ((ulong)UpperFlags << 32) | Flags;
 
+    /// <summary>Caches the step that the key and the value encode, because several stages of a request need it.</summary>
+    internal object? Decoded { get => _rare.Decoded; set => _rare = value == Decoded ? _rare : _rare with { Decoded = value }; }
+
     /// <summary>Creates or replaces a record.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">
@@ -149,7 +152,7 @@ public sealed partial class Operation
     internal Operation WithKey(StoreKey key)
     {
         var moved = (Operation)MemberwiseClone();
-        moved.Key = key;
+        (moved.Key, moved.Decoded) = (key, null);
         return moved;
     }
 
@@ -173,5 +176,7 @@ public sealed partial class Operation
         public int Limit { get; init; }
 
         public KeyRange? Range { get; init; }
+
+        public object? Decoded { get; init; }
     }
 }

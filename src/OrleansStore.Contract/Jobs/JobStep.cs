@@ -23,10 +23,16 @@ internal sealed record JobStep(
     /// <exception cref="StoreException">The step is invalid.</exception>
     public static (QueueKeys Queue, JobStep Step) Of(Operation operation)
     {
+        if (operation.Decoded is (QueueKeys known, JobStep decoded))
+        {
+            return (known, decoded);
+        }
+
         var queue = QueueOf(operation.Key);
         var step = QueueJson.TryReadRecord<JobStep>(operation.Value.Span)
             ?? throw Invalid($"The step on the queue '{queue.Name}' is malformed, or its value has more than {QueueJson.MaxBodyDepth - 1} levels.");
         step.Check(queue);
+        operation.Decoded = (queue, step);
         return (queue, step);
     }
 

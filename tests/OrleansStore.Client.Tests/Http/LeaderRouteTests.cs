@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Http.Endpoints.Orders;
 using OrleansStore.Client.Tests.Support;
+using OrleansStore.Queues;
 
 namespace OrleansStore.Client.Tests.Http;
 
@@ -49,6 +50,17 @@ public sealed class LeaderRouteTests
     }
 
     [Fact]
+    public async Task Jobs_GoToTheLeader()
+    {
+        await using var first = Datacenter(1, ("OrleansStore-Leader", "2 0 1"));
+        await using var second = Datacenter(2);
+        using var store = Scripted.Connect([first.Address, second.Address], time: new SteppedTime());
+
+        await Until.TrueAsync(
+            "a job goes to the leader", async () => await store.Queue<int>("jobs").EnqueueAsync(1) && second.Requests.Any(request => request.Method == "POST"));
+    }
+
+    [Fact]
     public async Task Writes_GoToTheLeader_AndReturnAfterHalfAnAttempt_IfItHangs()
     {
         var time = new SteppedTime();
@@ -92,5 +104,6 @@ public sealed class LeaderRouteTests
 
     // Its revisions are its number, so that a result shows who answered.
     private static ScriptedServer Datacenter(ulong number, params (string, string)[] hints) => new(_ => ScriptedReply.Of(
-        200, $$"""{"revision":{{number}}}""", [("ETag", $"\"{number}\""), ("OrleansStore-Datacenter", $"{number}"), .. hints]));
+        200, $$"""{"revision":{{number}},"results":[{"added":true}]}""",
+        [("ETag", $"\"{number}\""), ("OrleansStore-Datacenter", $"{number}"), .. hints]));
 }

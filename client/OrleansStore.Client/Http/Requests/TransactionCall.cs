@@ -19,8 +19,8 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
     // A step on a file may copy bytes, which takes long.
     public override bool IsMultiplexed => !transaction.UsesFiles;
 
-    public override StoreKey? LeaderKey =>
-        transaction is { UsesFiles: false, NamesKeyspaces: false, AllOperations: [{ Role: not StepRole.Job } first, ..] } ? first.Key : null;
+    // The key of a step on a job lies in the job's bucket if the queue has only one. Otherwise it is as good a guess as any.
+    public override StoreKey? LeaderKey => transaction is { UsesFiles: false, NamesKeyspaces: false, AllOperations: [var first, ..] } ? first.Key : null;
 
     public override void End(bool mayBeInUse)
     {

@@ -84,13 +84,13 @@ internal sealed class StepCommitter
     public async Task<StoreReply<WriteResult>?> RecallAsync() =>
         UsesIntent && await AskAsync(_anchor.Keyspace, _anchor.Key, []) is { Result.Note: not null } reply ? await TranslateAsync(reply, sent: null) : null;
 
-    private StoreKey AnchorOf(Operation job) => QueueIntent.AnchorOf(JobStep.QueueOf(job.Key), _identity.Id, _scope.Principal);
+    private StoreKey AnchorOf(Operation job) => QueueIntent.AnchorOf(JobStep.Of(job).Queue, _identity.Id, _scope.Principal);
 
     private string DeriveToken(Operation step, int place)
     {
         var source = Encoding.ASCII.GetBytes(FormattableString.Invariant($"{_content}:{place}"));
         var own = QueueKeys.TokenFrom([.. CoordinationSteps.BitsOf(_identity.Id, _scope.Principal), .. source]);
-        return QueueKeys.InGroupOf(QueueKeys.TokenOf(AnchorOf(step)), own);
+        return QueueKeys.InGroupOf(QueueKeys.TokenOf(_isAnchoredInQueue ? _anchor.Key : AnchorOf(step)), own);
     }
 
     private Guard OnAnchor(Guard guard) => guard.In(_anchor.Keyspace).As(StepRole.Planned);
