@@ -7,6 +7,7 @@ using OrleansStore.Service.Access;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Requests.Access;
+using OrleansStore.Service.Requests.Steps;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Silos;
@@ -34,7 +35,7 @@ public sealed class PipelineTests
         new SiloChange("dc9", SiloChangeKind.Drain, IsDryRun: false),
         new LocalLease(TimeSpan.FromSeconds(30)), new CollectionChange(), new IndexQuery("email"),
         new IndexScan(IndexScanKind.Documents, Key.Bytes, 1, new IndexValues(new("email", [new(["email"], ValueKind.Text)], true, false))),
-        new QueueCall(QueueAction.Claim, "mails", new ClaimBody()), new QueueQuery(),
+        new QueueCall(QueueAction.Claim, "mails", new ClaimBody()), new QueueQuery(), new RecordTarget(),
     ];
 
     public static TheoryData<string> RequestTypes => [.. typeof(StoreRouter).Assembly.GetTypes()
@@ -103,4 +104,12 @@ public sealed class PipelineTests
 
     private static void Run<T>(RouterFixture fixture, StoreRequest<T> request, ClaimsPrincipal caller) =>
         fixture.Time.Run(() => fixture.Router.ExecuteAsync(request, new RequestContext(TimeSpan.FromSeconds(5), caller), default).AsTask());
+
+    private sealed class RecordTarget : IStepTarget
+    {
+        public StoreRequest<StoreReply<WriteResult>> CreateCommit(Transaction transaction, RequestIdentity identity) =>
+            new CommitRequest(transaction, identity);
+
+        public ValueTask<StoreKey> FindKeyAsync(Operation step, StepScope scope) => new(step.Key);
+    }
 }
