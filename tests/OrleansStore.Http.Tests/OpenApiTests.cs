@@ -36,6 +36,22 @@ public sealed class OpenApiTests : IAsyncLifetime
         Assert.InRange((await _host.GetAsync("/openapi/v1.json")).Body.Length, 1, 699_999);
 
     [Fact]
+    public async Task Objects_StateTheirMembers_OrThatTheyAllowAny()
+    {
+        var objects = Descend(JsonNode.Parse((await _host.GetAsync("/openapi/v1.json")).Text)).Where(static each => $"{each["type"]}" == "object").ToList();
+
+        Assert.NotEmpty(objects);
+        Assert.Empty(objects.Where(static each => (each["properties"] ?? each["additionalProperties"]) is null).Select(static each => each.GetPath()));
+
+        static IEnumerable<JsonObject> Descend(JsonNode? node) => node switch
+        {
+            JsonObject members => [members, .. members.SelectMany(static member => Descend(member.Value))],
+            JsonArray elements => elements.SelectMany(Descend),
+            _ => [],
+        };
+    }
+
+    [Fact]
     public void Operations_HaveUniqueIds_TheirPathParameters_AndASuccessResponse()
     {
         var operations = _document.Paths.SelectMany(path => path.Value.Operations!.Values, (path, operation) => (path.Key, operation)).ToList();

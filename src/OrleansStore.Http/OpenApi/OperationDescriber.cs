@@ -66,6 +66,7 @@ internal sealed class OperationDescriber : IOpenApiOperationTransformer
         {
             Type = contentType == Texts.Json ? JsonSchemaType.Object : JsonSchemaType.String,
             Format = contentType == Texts.DefaultContentType ? "binary" : null,
+            AdditionalProperties = contentType == Texts.Json ? new OpenApiSchema() : null,
         },
     };
 

@@ -39,6 +39,11 @@ internal sealed partial class SchemaDescriber : IOpenApiSchemaTransformer
             // The generator omits the items if their type has a converter. Once they exist, it passes them to this transformer.
             schema.Items ??= new OpenApiSchema();
         }
+        else if (context.JsonTypeInfo.Kind == JsonTypeInfoKind.Dictionary)
+        {
+            // Without this, openapi-typescript generates a type that allows no member.
+            schema.AdditionalProperties ??= new OpenApiSchema();
+        }
         else if (member?.DeclaringType == typeof(ProblemAnswer) && member.Name == nameof(ProblemAnswer.Code))
         {
             schema.Enum = [.. ProblemTypes.All.Select(static problem => (JsonNode)problem.Code)];
