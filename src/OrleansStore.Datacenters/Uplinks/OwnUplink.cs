@@ -6,6 +6,7 @@ using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
+using OrleansStore.Service.Wire;
 using OrleansStore.Service.Work;
 
 namespace OrleansStore.Datacenters.Uplinks;
@@ -13,6 +14,8 @@ namespace OrleansStore.Datacenters.Uplinks;
 /// <summary>The uplink in the process that forms the store and holds the links of its datacenter. The datacenter may have other processes.</summary>
 internal sealed class OwnUplink : IDatacenterUplink
 {
+    private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
+
     private readonly StoreFormation _formation;
     private readonly PeerLinks _links;
     private readonly TaskScheduler _scheduler;
@@ -102,8 +105,12 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     public void Start(BucketSilo buckets)
     {
-        _forwarder = new ProposalForwarder(_formation, buckets);
+        _forwarder = new ProposalForwarder(
+            () => Topology, () => [.. _formation.OtherAcceptors.Where(buckets.IsReachable)], TryProposeAsync, () => Changed.Set(), buckets.Time);
         Start(buckets, buckets);
+
+        async Task<bool> TryProposeAsync(SiloId acceptor, Topology next) =>
+            (await buckets.SiloCalls.CallAsync(acceptor, SiloTopic.ProposeTopology, next.Encode(), ProposalTimeout)).Failure is null;
     }
 
     /// <summary>Begins to connect.</summary>
