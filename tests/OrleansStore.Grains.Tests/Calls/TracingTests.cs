@@ -23,14 +23,15 @@ public sealed class TracingTests(SharedClusters shared)
         ActivitySource.AddActivityListener(listener);
         var store = isInSilo ? shared.Clusters.InSilo(0) : shared.Clusters.Client(0);
 
-        using (new Activity("application").SetParentId(traceId, ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded).Start())
+        // A put that meets an election or a timeout is answered from the memory of its first attempt, and has no commit of its own.
+        await Until.TrueAsync("the trace of a put reaches from the client to the commit", async () =>
         {
+            using var application = new Activity("application").SetParentId(traceId, ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded).Start();
             await store.PutAsync("traced", "1").ThrowIfNotApplied();
-        }
-
-        await Until.TrueAsync("the trace reaches from the client to the commit", () => spans.Values.Select(PathOf).Any(path => path
-            is "orleansstore grain call/grain call/pipeline/call/replica/commit/replicate"
-            or "orleansstore grain call/grain call/pipeline/forward/replica/commit/replicate"));
+            return spans.Values.Select(PathOf).Any(static path => path
+                is "orleansstore grain call/grain call/pipeline/call/replica/commit/replicate"
+                or "orleansstore grain call/grain call/pipeline/forward/replica/commit/replicate");
+        });
 
         string PathOf(Activity span) => spans.TryGetValue(span.ParentSpanId, out var parent) ? $"{PathOf(parent)}/{span.DisplayName}" : span.DisplayName;
     }
