@@ -34,6 +34,9 @@ internal readonly record struct BucketShare(int SlotBits, int Splits)
     /// <summary>The factor of the log that a replica keeps while it waits for its records. Count only the doublings that every voter has completed.</summary>
     public int LogOnlyFactor => Slots;
 
+    /// <summary>The factor of the log that a bucket with tables applies between two flushes.</summary>
+    public int FlushFactor => Slots;
+
     /// <summary>The factor of the bytes that a leader has in flight to a follower, and of those that it accepts before they commit.</summary>
     public int WindowFactor => Math.Min(Slots, MaxWindowFactor);
 

@@ -9,7 +9,7 @@ namespace OrleansStore.Buckets.Replicas.Log;
 /// <remarks>
 /// A snapshot is due when it would reclaim more bytes than the state has. Before the bucket sleeps, a quarter of that is enough, because the next request must
 /// wait for the replay. A snapshot without tables also rewrites the history, so a busy replica waits for a log of a quarter of its history too.
-/// <para>A bucket with tables also flushes after each MiB of log, which bounds the replay at a start.</para>
+/// <para>A bucket with tables flushes after a MiB of log for each of its slots, which bounds the replay at a start.</para>
 /// </remarks>
 internal sealed class SnapshotKeeper(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, LogCompactor compactor, ReplicaEffects effects,
@@ -25,6 +25,9 @@ internal sealed class SnapshotKeeper(
     // A snapshot without tables rewrites the whole history, so it waits for a log of that size divided by this number. With the default history, that is the
     // minimum interval, which keeps a restart short.
     private const int HistoryLogDivisor = 4;
+
+    // The changes take up to three times the size of their log. Their flush must begin long before they reach the FlushBarrier or fill the disk.
+    private const int FlushRoomDivisor = 32;
 
     // When disk space is short, the minimum snapshot interval is divided by this number.
     private const int ShortIntervalDivisor = 16;
@@ -81,6 +84,10 @@ internal sealed class SnapshotKeeper(
     public SnapshotMetadata Position => new(applied.Index, applied.Term, core.Config);
 
     private LogIndex LatestIndex => Latest?.Metadata.Index ?? LogIndex.None;
+
+    // Small flushes would make the chain of tables long, and each of its tiers rewrites the records and the history once more.
+    private long FlushLogBytes =>
+        Math.Min(minLogBytes * conditions.Share.FlushFactor, Math.Min(conditions.MaxRangeBytes, conditions.ReadFreeBytes()) / FlushRoomDivisor);
 
     // A log-only snapshot taken at any other point could replace the full one that a leader sends.
     private bool MayTake => !applied.State.IsHollow || applied.IsWitness || applied.VacatedAt == applied.Index;
@@ -241,7 +248,7 @@ internal sealed class SnapshotKeeper(
         var allowed = isDueEarly
             ? state.ResidentRecordBytes / SleepingLogDivisor
             : Math.Max(state.ResidentRecordBytes, state.HasTables ? 0 : state.HistoryBytes / HistoryLogDivisor);
-        var isWorthwhile = state.Tables.IsFlushDue || gain >= Math.Max(minGain, allowed);
+        var isWorthwhile = state.Tables.IsFlushDue || (gain >= Math.Max(minGain, allowed) && (isDueEarly || !state.HasTables || gain >= FlushLogBytes));
         if (!(_isWanted || _wantsTables || isWorthwhile) || AwaitsRetry)
         {
             return;
