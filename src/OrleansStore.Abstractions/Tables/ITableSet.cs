@@ -23,10 +23,13 @@ internal interface ITableSet
     int LoadBytes => 256 * 1024;
 
     /// <summary>Returns the decoded entry of a key, or null if there is none.</summary>
-    byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode);
+    /// <param name="key">The key.</param>
+    /// <param name="decode">Builds the result.</param>
+    /// <param name="maxKeptBytes">The caller keeps an entry up to this size itself and will replace it, so the cache needs only its neighbors.</param>
+    byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode, int maxKeptBytes = 0);
 
-    /// <summary>Whether <see cref="Find"/> could answer from the cache alone. It reads nothing.</summary>
-    bool IsCached(ReadOnlySpan<byte> key);
+    /// <summary>As <see cref="Find"/>, but returns false instead of reading. Without a decoder, the entry is always null.</summary>
+    bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry);
 
     /// <summary>Returns a cursor before the first entry that is not below a key. It ends with the section of that key.</summary>
     ITableCursor Seek(ReadOnlySpan<byte> start);

@@ -111,12 +111,12 @@ public readonly struct RecordReader
         return In(key.Namespace).IsCached(mapKey);
     }
 
-    /// <inheritdoc cref="LayeredView{TKey}.Prefetch"/>
-    internal void Prefetch(StoreKey key)
+    /// <inheritdoc cref="LayeredView{TKey}.LookAhead"/>
+    internal void LookAhead(StoreKey key, int maxBytes, ref KeyLookups<ByKey>? lookups)
     {
         Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Bytes.Length];
         PackedRecord.WriteMapKey(mapKey, key.Namespace, key.Bytes.Span);
-        _records.Prefetch(mapKey);
+        In(key.Namespace).LookAhead(mapKey, maxBytes, ref lookups);
     }
 
     /// <summary>Returns the records with a key prefix, in key order. Enumerate them before the state's next command.</summary>

@@ -80,7 +80,7 @@ internal sealed class ReplicaParts
         DueTime = new DueTimeKeeper(core, Applied, Clock, Replay, Writes, dueTime);
         Parking = new ParkingPolicy(core, Applied, Clock, Conditions, Backlog, Writes, Replay, Snapshots, DueTime, Members, Duties.Tenure, Sleep, options);
         var applier = new EntryApplier(
-            core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members, Split, Forwarded);
+            core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members, Split, Forwarded, Prefetcher);
         Readys = new ReadyProcessor(core, Clock, Writes, applier, ReadQueue, Requests, Members, effects);
     }
 

@@ -334,8 +334,8 @@ public sealed class BucketState
     /// <summary>Takes the changes for a new table. The state goes on, and frees their memory in <see cref="StateTables.Complete"/>.</summary>
     internal StateFlush BeginFlush() => new(Tables, TakeView(), Revision);
 
-    /// <inheritdoc cref="Rehearsal.Prepare"/>
-    internal Action? PrepareRehearsal(ReadOnlyMemory<byte> data) => data.IsEmpty ? null : Rehearsal.Prepare(_state, CommandCodec.Decode(data));
+    /// <inheritdoc cref="Rehearsal.Plan"/>
+    internal ReadPlan PlanReads(ReadOnlyMemory<byte> data) => data.IsEmpty ? default : Rehearsal.Plan(_state, CommandCodec.Decode(data));
 
     /// <inheritdoc cref="StateParts.CopyWithoutRecords"/>
     internal StateParts CopyWithoutRecords(bool withVotes, SlotSet slots) => _state.CopyWithoutRecords(withVotes, slots);

@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Restores;
+using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
 
@@ -9,11 +10,16 @@ namespace OrleansStore.Buckets.StateMachine;
 /// <remarks>The copy may lack earlier commands, so the real command can still miss the cache. That costs time, and never changes a result.</remarks>
 internal static class Rehearsal
 {
-    /// <summary>Whether a transaction touches only single keys, and all of them are in memory.</summary>
-    public static bool IsCached(RecordReader records, Transaction transaction) => ListSingleKeys(transaction)?.All(records.IsCached) == true;
+    // A put may keep a previous record of this multiple of its own size, so that the log in memory bounds the memory of these records.
+    private const int KeptSizeFactor = 2;
+    private const int RecordHeaderBytes = 64;
 
-    /// <summary>Returns the rehearsal of a command, which any thread may run, or null if the command seems to need no read from storage.</summary>
-    public static Action? Prepare(StateParts state, BucketCommand command)
+    /// <summary>Whether a transaction touches only single keys, and all of them are in memory.</summary>
+    public static bool IsCached(RecordReader records, Transaction transaction) =>
+        HasSingleKeys(transaction) && ListKeys(transaction).All(each => records.IsCached(each.Key));
+
+    /// <summary>Plans the reads of a command. If it names all its keys, they are lookups, and otherwise a rehearsal.</summary>
+    public static ReadPlan Plan(StateParts state, BucketCommand command)
     {
         var (transaction, id) = command switch
         {
@@ -24,32 +30,52 @@ internal static class Rehearsal
         var key = id.Form == RequestIdForm.Opaque ? id.Key : null;
         var slots = key is not null && state.Settings.RemembersSlots ? SlotSet.Of(transaction!) : default;
         if (!(state.Records.NextExpiry <= command.Stamp) && state.Keys.IsCached(key, slots, command.Stamp)
-            && (transaction is null ? [] : state.Documents.Concern(transaction.AllOperations) ? null : ListSingleKeys(transaction)) is { } keys)
+            && (transaction is null || (!state.Documents.Concern(transaction.AllOperations) && HasSingleKeys(transaction))))
         {
-            return PrepareLookups(state.Records.Reader, keys);
+            return transaction is null ? default : PlanLookups(state.Records.Reader, transaction);
         }
 
         var copy = state.ForkRecords(withHistory: false);
-        return () =>
+        return new ReadPlan(() =>
         {
             _ = key is null ? default : copy.Keys.Recall(key, content: null, factor: 1, slots);
             new BucketState(copy).Run(
                 transaction is null ? new AdvanceTimeCommand(command.Stamp) : new TransactionCommand(command.Stamp, default, transaction));
-        };
+        });
     }
 
-    /// <summary>Returns null if the transaction may touch other keys than those that it names.</summary>
-    private static IEnumerable<StoreKey>? ListSingleKeys(Transaction transaction) =>
+    /// <summary>Whether the transaction touches no other keys than those that it names.</summary>
+    private static bool HasSingleKeys(Transaction transaction) =>
         transaction is { Ordered: null, UsesRanges: false, UsesLeases: false } && !RestoreStep.IsStep(transaction) && !IndexStep.IsStep(transaction)
-        && transaction.Guards.All(static guard => guard.Kind != GuardKind.CompareRange) && transaction.AllOperations.All(static step => step.Keys.IsOneKey)
-            ? transaction.Guards.Where(static guard => guard.Kind != GuardKind.Before).Select(static guard => guard.Key)
-                .Concat(transaction.AllOperations.Select(static step => step.Key))
-            : null;
+        && transaction.Guards.All(static guard => guard.Kind != GuardKind.CompareRange) && transaction.AllOperations.All(static step => step.Keys.IsOneKey);
+
+    /// <summary>Lists the keys that a transaction names, each with the size of the largest previous record that may be kept for it.</summary>
+    private static IEnumerable<(StoreKey Key, int MaxBytes)> ListKeys(Transaction transaction)
+    {
+        foreach (var guard in transaction.Guards)
+        {
+            if (guard.Kind != GuardKind.Before)
+            {
+                yield return (guard.Key, 0);
+            }
+        }
+
+        foreach (var step in transaction.AllOperations)
+        {
+            var maxBytes = KeptSizeFactor * (RecordHeaderBytes + step.Key.Bytes.Length + step.Value.Length);
+            yield return (step.Key, step.Kind == OperationKind.Put && maxBytes <= StoredItems<ByKey>.MaxRememberedBytes ? maxBytes : 0);
+        }
+    }
 
     // Lookups need no copy of the state. A copy would make the next write clone a path in each tree.
-    private static Action? PrepareLookups(RecordReader records, IEnumerable<StoreKey> keys)
+    private static ReadPlan PlanLookups(RecordReader records, Transaction transaction)
     {
-        var missing = keys.Where(key => !records.IsCached(key)).ToList();
-        return missing.Count == 0 ? null : () => missing.ForEach(records.Prefetch);
+        KeyLookups<ByKey>? lookups = null;
+        foreach (var (key, maxBytes) in ListKeys(transaction))
+        {
+            records.LookAhead(key, maxBytes, ref lookups);
+        }
+
+        return lookups is null ? default : new ReadPlan(lookups.MissingCount > 0 ? lookups.ReadMissing : null, lookups.MissingCount, lookups);
     }
 }

@@ -54,8 +54,14 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
     /// <summary>Whether <see cref="Find"/> needs no read from storage.</summary>
     public bool IsCached(ReadOnlySpan<byte> key) => stored is null || resident.Find(key) is not null || Hides(key) || stored.IsCached(key);
 
-    /// <summary>Brings the blocks of a key into the cache. It touches only the tables, so any thread may call it while the tree changes.</summary>
-    public void Prefetch(ReadOnlySpan<byte> key) => stored?.Find(key);
+    /// <summary>As <see cref="KeyLookups{TKey}.Add"/>, if only the tables can have the key. The first such key creates the lookups.</summary>
+    public void LookAhead(ReadOnlySpan<byte> key, int maxBytes, ref KeyLookups<TKey>? lookups)
+    {
+        if (stored is not null && resident.Find(key) is null && !Hides(key))
+        {
+            (lookups ??= new KeyLookups<TKey>(stored)).Add(key.ToArray(), maxBytes);
+        }
+    }
 
     /// <summary>Counts the items in [start, end), with two searches in each table. It scans only where a sweep is in force.</summary>
     public int CountIn(byte[] start, byte[] end) => CountBelow(end) - CountBelow(start)

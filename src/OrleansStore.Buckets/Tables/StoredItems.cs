@@ -9,12 +9,15 @@ namespace OrleansStore.Buckets.Tables;
 internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableArray<Sweep<TKey>> sweeps, Gap[] gaps)
     where TKey : struct, IStoredKey
 {
-    private const int MaxRememberedBytes = 16 * 1024;
+    /// <summary>The largest item that is kept after its lookup.</summary>
+    public const int MaxRememberedBytes = 16 * 1024;
+
     private const int MaxGaps = 8;
 
     // A write looks up its key several times. The tables never change, so the last results stay true.
     private volatile byte[]? _lastFound;
     private volatile byte[]? _lastMissingKey;
+    private volatile KeyLookups<TKey>? _lookedUp;
 
     // The most recent one is first. A concurrent update may be lost, which only costs time.
     private volatile Gap[] _gaps = gaps;
@@ -27,6 +30,9 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
     public ImmutableArray<Sweep<TKey>> Sweeps => sweeps;
 
     public Gap[] Gaps => _gaps;
+
+    /// <summary>The keys that were looked up for the command that is being applied; null if there are none.</summary>
+    public KeyLookups<TKey>? LookedUp { get => _lookedUp; set => _lookedUp = value; }
 
     /// <summary>Encodes an item that is new or replaces a stored one. The result is valid until the buffer is used again.</summary>
     public static TableChange EncodePut(byte[] item, bool replaces, ArrayBufferWriter<byte> buffer)
@@ -64,6 +70,11 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
             return null;
         }
 
+        if (_lookedUp is { } lookups && lookups.TryFind(key, out var known))
+        {
+            return known;
+        }
+
         if (_lastFound is { } last && key.SequenceEqual(TKey.Of(last)))
         {
             return last;
@@ -82,6 +93,19 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
         return item;
     }
 
+    /// <summary>As <see cref="Find"/>, for a caller that keeps an item up to a size until it replaces it.</summary>
+    public byte[]? FindToKeep(ReadOnlySpan<byte> key, int maxBytes) =>
+        ApplySweeps(tables.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode, maxBytes));
+
+    /// <summary>As <see cref="Find"/>, but returns false instead of reading from storage.</summary>
+    public bool TryFindCached(ReadOnlySpan<byte> key, out byte[]? item)
+    {
+        item = null;
+        var isCached = count == 0 || tables.TryFindCached(InSection(key, stackalloc byte[1 + key.Length]), Decode, out item);
+        item = ApplySweeps(item);
+        return isCached;
+    }
+
     /// <inheritdoc cref="ISweepRule.Apply"/>
     public byte[]? ApplySweeps(byte[]? item)
     {
@@ -95,7 +119,7 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
 
     public void Remember(Gap gap) => _gaps = [gap, .. _gaps.Where(each => !gap.Contains(each.Start)).Take(MaxGaps - 1)];
 
-    public bool IsCached(ReadOnlySpan<byte> key) => count == 0 || tables.IsCached(InSection(key, stackalloc byte[1 + key.Length]));
+    public bool IsCached(ReadOnlySpan<byte> key) => count == 0 || tables.TryFindCached(InSection(key, stackalloc byte[1 + key.Length]), decode: null, out _);
 
     /// <summary>Counts the entries of the tables below a key, including those that a sweep has removed.</summary>
     public int CountBelow(ReadOnlySpan<byte> key) => (int)tables.CountBelow(InSection(key, stackalloc byte[1 + key.Length]));

@@ -18,9 +18,9 @@ internal sealed class TableSet(TableCatalog catalog, ReadMeter meter, Table[] ch
 
     public bool IsSlow => meter.IsSlow;
 
-    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode) => TableLookup.TryFind(chain, key, decode, out var entry) ? entry : null;
+    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode, int maxKeptBytes = 0) => TableLookup.Find(chain, key, decode, maxKeptBytes);
 
-    public bool IsCached(ReadOnlySpan<byte> key) => TableLookup.TryFind(chain, key, decode: null, out _);
+    public bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry) => TableLookup.TryFindCached(chain, key, decode, out entry);
 
     public ITableCursor Seek(ReadOnlySpan<byte> start) => new MergingCursor(chain, start, isBackground: false);
 

@@ -221,7 +221,12 @@ public sealed class FlushTests
         {
             var command = i == 20 ? new RaiseFeatureLevelCommand(WallTime.Zero, FeatureLevels.Tables) : log.Next();
             (state.Tables.Current as ListTables)?.LoadBytes = seed % 4 == 0 ? 256 * 1024 : random.Below(3) * 150;
-            state.PrepareRehearsal(CommandCodec.Encode(command))?.Invoke();
+            (state.Tables.Current as ListTables)?.IsCached = i % 3 == 0;
+            var plan = state.PlanReads(CommandCodec.Encode(command));
+            plan.Read?.Invoke();
+
+            // The results are not withdrawn, because they must stay true for later commands.
+            plan.Lookups?.Offer();
             Assert.Equal(Describe(expected, expected.Apply(command)), Describe(state, state.Apply(command)));
             switch (i < 20 ? int.MaxValue : random.Below(40))
             {

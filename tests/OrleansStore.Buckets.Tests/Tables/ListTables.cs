@@ -42,7 +42,10 @@ internal sealed class ListTables : ITableSet
 
     public ulong Mark { get; }
 
-    public bool IsSlow => false;
+    public bool IsSlow { get; set; }
+
+    /// <summary>Whether lookups need no read from storage.</summary>
+    public bool IsCached { get; set; }
 
     public int Pins { get; private set; } = 1;
 
@@ -56,13 +59,17 @@ internal sealed class ListTables : ITableSet
 
     private List<Entry> Entries => Pins > 0 ? _entries : throw new InvalidOperationException("The tables are not pinned.");
 
-    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode)
+    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode, int maxKeptBytes = 0)
     {
         OnRead?.Invoke();
         return Search(key) is >= 0 and var index ? decode(key, Entries[index].Value) : null;
     }
 
-    public bool IsCached(ReadOnlySpan<byte> key) => false;
+    public bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry)
+    {
+        entry = IsCached && decode is not null ? Find(key, decode) : null;
+        return IsCached;
+    }
 
     public ITableCursor Seek(ReadOnlySpan<byte> start) => new Cursor(this, start[0], IndexOf(start) - 1);
 

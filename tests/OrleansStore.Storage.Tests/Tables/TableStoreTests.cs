@@ -83,11 +83,11 @@ public sealed class TableStoreTests
         store.CacheBytes = 64 << 10;
 
         Assert.Equal(0, ReadsOf(() => Assert.Equal(2000, set.CountBelow("r9"u8))));
-        Assert.Equal(0, ReadsOf(() => Assert.False(set.IsCached(Bytes(KeyOf(5))))));
+        Assert.Equal(0, ReadsOf(() => Assert.False(set.TryFindCached(Bytes(KeyOf(5)), decode: null, out _))));
         Assert.Equal(2, ReadsOf(() => Assert.Equal(KeyOf(5), Scan(set, KeyOf(5)).First().Key)));
         Assert.Equal(0, ReadsOf(() => Assert.Null(Find(set, KeyOf(50) + "x"))));
         Assert.InRange(ReadsOf(() => Assert.Equal(2000, Scan(set, "r").Count())), 30, 50);
-        Assert.True(set.IsCached(Bytes(KeyOf(5))));
+        Assert.True(set.TryFindCached(Bytes(KeyOf(5)), decode: null, out _));
         Assert.InRange(ReadsOf(() => Assert.All(Enumerable.Range(0, 400), i => Assert.NotNull(Find(set, KeyOf(i * 20 % 2000))))), 390, 406);
         store.CacheBytes = 0;
         Assert.Equal(0, store.Statistics.CachedBytes);
@@ -98,6 +98,25 @@ public sealed class TableStoreTests
             read();
             return store.Statistics.BlockReads - before;
         }
+    }
+
+    [Theory]
+    [InlineData(1000, 2000, false)]
+    [InlineData(1000, 999, true)]
+    [InlineData(1000, 0, true)]
+    [InlineData(100, 2000, true)]
+    public void Block_IsCached_UnlessTheCallerKeepsAnEntryThatFillsMuchOfIt(int valueBytes, int maxKeptBytes, bool isCached)
+    {
+        var rig = new TableRig(options: FullBlocks);
+        rig.Save(Numbered(0, 1000, new byte[valueBytes]));
+        var key = Bytes(KeyOf(5));
+
+        Assert.Equal(valueBytes, rig.Bucket.Set.Find(key, Copy, maxKeptBytes)!.Length);
+
+        Assert.Equal(isCached, rig.Bucket.Set.TryFindCached(key, Copy, out var entry));
+        Assert.Equal(isCached ? valueBytes : null, entry?.Length);
+
+        static byte[] Copy(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => value.ToArray();
     }
 
     [Fact]

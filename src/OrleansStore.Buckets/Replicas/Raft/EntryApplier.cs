@@ -7,6 +7,7 @@ using OrleansStore.Buckets.Replicas.Queues;
 using OrleansStore.Buckets.Replicas.Requests;
 using OrleansStore.Buckets.Replicas.Sleep;
 using OrleansStore.Buckets.Replicas.Splits;
+using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
@@ -18,7 +19,7 @@ namespace OrleansStore.Buckets.Replicas.Raft;
 internal sealed class EntryApplier(
     RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, ProposalQueue proposals, BlockedRequests blocked,
     RequestDispatcher requests, LeaderDuties duties, DueTimeKeeper dueTime, SnapshotKeeper snapshots, LogOnlyMembers members, ReplicaSplit split,
-    ForwardedWrites forwarded)
+    ForwardedWrites forwarded, Prefetcher prefetcher)
 {
     private bool _hasNewConfig;
 
@@ -70,7 +71,7 @@ internal sealed class EntryApplier(
         }
         else
         {
-            result = state.Apply(entry.Data);
+            result = prefetcher.Apply(entry);
             dueTime.OnCommandApplied();
             duties.Observe(result.Events.Span);
             if (result.Vote is not null)

@@ -1,4 +1,7 @@
+using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas.Tables;
@@ -12,8 +15,15 @@ internal sealed class Prefetcher(RaftCore core, AppliedState applied, Background
     // Blocks that are read further ahead might leave the cache before they are used.
     private const ulong MaxEntriesAhead = 128;
 
+    // A switch of threads and a further turn cost about as much as a read, so entries that arrive together share them. A full window still uses all readers.
+    private const int ReadsPerBatch = (int)MaxEntriesAhead / MaxRunning;
+
+    // The first entry of each running batch.
     private readonly List<LogIndex> _running = [];
     private LogIndex _examined;
+
+    // The finished lookups, by the index of their entry modulo the window. If that entry is replaced, its lookups are merely useless.
+    private KeyLookups<ByKey>?[]? _finished;
 
     // The entries up to here are applied without waiting. A new activation must not show an older state than the last one.
     private LogIndex _urgent = core.CommitIndex;
@@ -33,24 +43,68 @@ internal sealed class Prefetcher(RaftCore core, AppliedState applied, Background
         _examined = Max(Min(_examined, last), Max(applied.Index, _urgent));
         while (_examined < last && _running.Count < MaxRunning)
         {
-            _examined = _examined.Next;
-            Examine(core.Entries(_examined, _examined).Span[0]);
+            if (ExamineBatch(last) is { } batch)
+            {
+                Start(batch);
+            }
         }
 
         return _running.Count == 0 ? _examined : Max(new LogIndex(_running.Min().Value - 1), _urgent);
+    }
+
+    /// <summary>Applies a command with the records that were looked up for it.</summary>
+    public ApplyResult Apply(in Entry entry)
+    {
+        var lookups = _finished is null ? null : Interlocked.Exchange(ref SlotOf(entry.Index), null);
+        lookups?.Offer();
+        var result = applied.State.Apply(entry.Data);
+        lookups?.Withdraw();
+        return result;
     }
 
     private static LogIndex Min(LogIndex left, LogIndex right) => left < right ? left : right;
 
     private static LogIndex Max(LogIndex left, LogIndex right) => left > right ? left : right;
 
-    private void Examine(in Entry entry)
+    /// <summary>Examines entries until their reads fill a batch. Returns null if none needs a read.</summary>
+    private List<(LogIndex Index, ReadPlan Plan)>? ExamineBatch(LogIndex last)
     {
-        if (entry.Type == EntryType.Normal && applied.State.PrepareRehearsal(entry.Data) is { } rehearsal)
+        List<(LogIndex, ReadPlan)>? batch = null;
+        for (var count = 0; _examined < last && count < ReadsPerBatch;)
         {
-            var index = entry.Index;
-            _running.Add(index);
-            reads.Start(applied.State, rehearsal, () => _running.Remove(index));
+            _examined = _examined.Next;
+            var entry = core.Entries(_examined, _examined).Span[0];
+            var plan = entry.Type == EntryType.Normal ? applied.State.PlanReads(entry.Data) : default;
+            if (plan.Read is null)
+            {
+                Finish(_examined, plan);
+                continue;
+            }
+
+            (batch ??= []).Add((_examined, plan));
+            count += plan.Count ?? ReadsPerBatch;
+        }
+
+        return batch;
+    }
+
+    private void Start(List<(LogIndex Index, ReadPlan Plan)> batch)
+    {
+        _running.Add(batch[0].Index);
+        reads.Start(applied.State, () => batch.ForEach(static each => each.Plan.Read!()), () =>
+        {
+            _running.Remove(batch[0].Index);
+            batch.ForEach(each => Finish(each.Index, each.Plan));
+        });
+    }
+
+    private void Finish(LogIndex index, ReadPlan plan)
+    {
+        if (plan.Lookups is not null && index > applied.Index)
+        {
+            SlotOf(index) = plan.Lookups;
         }
     }
+
+    private ref KeyLookups<ByKey>? SlotOf(LogIndex index) => ref (_finished ??= new KeyLookups<ByKey>?[MaxEntriesAhead])[index.Value % MaxEntriesAhead];
 }

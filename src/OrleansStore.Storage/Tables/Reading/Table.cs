@@ -64,13 +64,16 @@ internal sealed class Table(ReadContext context, TableName name, string location
     /// <inheritdoc cref="BlockCache.PutEntry"/>
     public void Cache(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool wasRead) => context.Cache.PutEntry(_pages, HashOf(key), key, value, wasRead);
 
+    /// <inheritdoc cref="BlockCache.Add"/>
+    public void Cache(BlockHandle block, BlockCache.Page page, bool isIndex) => context.Cache.Add(_pages, block.Offset, page, isIndex);
+
     /// <summary>Returns a block from the cache, or reads it into the cache. The caller must dispose of the page.</summary>
     public BlockCache.Page Fetch(BlockHandle block, bool isIndex)
     {
         if (FindCached(block) is not { } page)
         {
             page = ReadPage(block, isMetered: true);
-            context.Cache.Add(_pages, block.Offset, page, isIndex);
+            Cache(block, page, isIndex);
         }
 
         return page;
