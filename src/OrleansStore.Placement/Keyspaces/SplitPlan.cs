@@ -17,7 +17,7 @@ internal readonly record struct SplitPlan(byte Done, byte Wanted, long SplitByte
     public const int Slots = 64;
 
     /// <summary>The size of a typical bucket at which a growing keyspace doubles, until it has a bucket for each slot.</summary>
-    public const long GrowthBytes = 256L << 20;
+    public const long GrowthBytes = DefaultSplitBytes;
 
     /// <summary>That size in a store whose silos could share the keyspace better.</summary>
     public const long SpreadBytes = 16L << 20;

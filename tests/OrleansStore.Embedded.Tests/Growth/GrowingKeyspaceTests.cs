@@ -59,7 +59,7 @@ public sealed class GrowingKeyspaceTests
     }
 
     [Theory]
-    [InlineData(3, 0, 256)]
+    [InlineData(3, 0, 1024)]
     [InlineData(3, 1, 16)]
     [InlineData(4, 0, 16)]
     public void Keyspace_DoublesEarlier_IfMoreSilosCouldHoldIt(int datacenters, int addedSilos, long mebibytes)
@@ -70,7 +70,7 @@ public sealed class GrowingKeyspaceTests
         Put(store, 1, new KeyspaceWish("named") { Policy = new() { Synchronous = ["dc2", "dc3"] } });
 
         Assert.All([Orders, "default"], name => Assert.Equal(mebibytes << 20, store[1].Splits.Describe(name).GrowthBytes));
-        Assert.Equal(256 << 20, store[1].Splits.Describe("named").GrowthBytes);
+        Assert.Equal(1 << 30, store[1].Splits.Describe("named").GrowthBytes);
     }
 
     [Theory]

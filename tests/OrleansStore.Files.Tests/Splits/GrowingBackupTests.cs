@@ -113,7 +113,7 @@ public sealed class GrowingBackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, 256, null, 1), InlineData(1, 257, null, 2), InlineData(8, 257, null, 8), InlineData(1, 5000, null, 32), InlineData(1, 99_000, null, 64)]
+    [InlineData(1, 1024, null, 1), InlineData(1, 1025, null, 2), InlineData(8, 1025, null, 8), InlineData(1, 5000, null, 8), InlineData(1, 99_000, null, 64)]
     [InlineData(1, 5000, 4, 4), InlineData(128, 99_000, null, 128)]
     public void Count_FitsTheRecords_WithinTheLimits(int inUse, long mebibytes, int? maxBuckets, int expected) =>
         Assert.Equal(expected, RestorePlan.CountBucketsFor(inUse, mebibytes << 20, new KeyspacePolicy { MaxBuckets = maxBuckets }, present: default));
