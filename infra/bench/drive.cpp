@@ -1,10 +1,11 @@
 // A load generator that is cheap enough to share two cores with the servers. It sends prepared requests to a port of 127.0.0.1.
 //
-// Usage: drive PORT CALLERS SECONDS FILE PATH [MARK]
+// Usage: drive PORT CALLERS SECONDS FILE rest|grpc [MARK]
 //
-// FILE holds the requests, each after its length in four bytes. If PATH is "-", they are HTTP/1.1 requests, and each caller has a
-// connection. Otherwise they are gRPC messages for that path, and eight callers share a connection. With MARK, caller N sends request
-// N once and keeps listening until SIGTERM, as a watcher does. The output is one line of JSON, in which "marks" counts that text.
+// FILE holds the requests, each after its length in four bytes. For rest, they are HTTP/1.1 requests, and each caller has a connection.
+// For grpc, each is a path, a zero byte and a message, and eight callers share a connection. If SECONDS is 0, each request is sent once.
+// With MARK, caller N sends request N once and keeps listening until SIGTERM, as a watcher does. The output is one line of JSON, in which
+// "marks" counts that text.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <netinet/tcp.h>
@@ -24,6 +25,7 @@ namespace {
 
 constexpr int kCallersPerGrpcConnection = 8;
 constexpr double kGraceSeconds = 15;
+constexpr double kMaxSecondsOfOnePass = 600;
 
 struct Call {
   const std::string *body = nullptr;
@@ -42,7 +44,8 @@ struct Connection {
 
 std::vector<std::string> requests;
 std::vector<double> latencies;
-std::string path, mark;
+std::string mark;
+bool uses_grpc, is_one_pass;
 size_t next_request;
 long errors, marks, running;
 double deadline;
@@ -63,7 +66,7 @@ bool Finish(const Call &call) {
   } else {
     errors++;
   }
-  return mark.empty() && Now() < deadline;
+  return mark.empty() && Now() < deadline && !(is_one_pass && next_request >= requests.size());
 }
 
 void CountMarks(Call &call, std::string_view data) {
@@ -90,9 +93,12 @@ ssize_t ReadBody(nghttp2_session *, int32_t, uint8_t *target, size_t capacity, u
 
 void Submit(nghttp2_session *session) {
   auto header = [](const char *name, const char *value) { return nghttp2_nv{(uint8_t *)name, (uint8_t *)value, strlen(name), strlen(value), 0}; };
-  nghttp2_nv headers[] = {header(":method", "POST"),     header(":scheme", "http"), header(":authority", "127.0.0.1"),
-                          header(":path", path.c_str()), header("te", "trailers"),  header("content-type", "application/grpc")};
-  nghttp2_data_provider body{{.ptr = new Call(Begin())}, ReadBody};
+  Call *call = new Call(Begin());
+  const char *path = call->body->c_str();
+  call->sent = strlen(path) + 1;
+  nghttp2_nv headers[] = {header(":method", "POST"), header(":scheme", "http"), header(":authority", "127.0.0.1"),
+                          header(":path", path),     header("te", "trailers"),  header("content-type", "application/grpc")};
+  nghttp2_data_provider body{{.ptr = call}, ReadBody};
   nghttp2_submit_request(session, nullptr, headers, std::size(headers), &body, body.source.ptr);
 }
 
@@ -195,19 +201,20 @@ void Connect(Connection &connection, int port, int events) {
   fcntl(connection.socket, F_SETFL, O_NONBLOCK);
   epoll_event event{EPOLLIN | EPOLLOUT | EPOLLET, {&connection}};
   epoll_ctl(events, EPOLL_CTL_ADD, connection.socket, &event);
-  connection.session = path == "-" ? nullptr : OpenSession();
+  connection.session = uses_grpc ? OpenSession() : nullptr;
 }
 
 }  // namespace
 
 int main(int count, char **arguments) {
   if (count != 6 && count != 7) {
-    fputs("Usage: drive PORT CALLERS SECONDS FILE PATH [MARK]\n", stderr);
+    fputs("Usage: drive PORT CALLERS SECONDS FILE rest|grpc [MARK]\n", stderr);
     return 2;
   }
   signal(SIGPIPE, SIG_IGN);
   signal(SIGTERM, [](int) { stopped = 1; });
-  path = arguments[5];
+  uses_grpc = strcmp(arguments[5], "grpc") == 0;
+  is_one_pass = atof(arguments[3]) == 0;
   mark = count == 7 ? arguments[6] : "";
   std::ifstream file(arguments[4], std::ios::binary);
   for (uint32_t size; file.read(reinterpret_cast<char *>(&size), sizeof size);) {
@@ -215,15 +222,15 @@ int main(int count, char **arguments) {
   }
 
   // Drivers that run together begin at different requests.
-  next_request = mark.empty() ? Now() * 1e6 : 0;
-  int callers = atoi(arguments[2]), events = epoll_create1(0), share = path == "-" ? 1 : kCallersPerGrpcConnection;
+  next_request = mark.empty() && !is_one_pass ? Now() * 1e6 : 0;
+  int callers = atoi(arguments[2]), events = epoll_create1(0), share = uses_grpc ? kCallersPerGrpcConnection : 1;
   std::vector<Connection> connections((callers + share - 1) / share);
   for (auto &connection : connections) {
     Connect(connection, atoi(arguments[1]), events);
   }
 
   double start = Now();
-  deadline = start + atof(arguments[3]);
+  deadline = start + (is_one_pass ? kMaxSecondsOfOnePass : atof(arguments[3]));
   for (int caller = 0; caller < callers; caller++) {
     if (auto &connection = connections[caller / share]; connection.session != nullptr) {
       Submit(connection.session);

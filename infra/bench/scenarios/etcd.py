@@ -3,18 +3,20 @@
 Callers use etcd's leader or dc1, unless the name of the load ends in -all. The side "rest" is the store's REST API, and "front" is its etcd front.
 A ratio is the median over the rounds, reduced by the share of events that watchers did not receive. Needs etcd, etcdctl, g++ and libnghttp2-dev.
 """
-import argparse, contextlib, dataclasses, json, pathlib, random, resource, statistics, subprocess, sys, time
+import argparse, contextlib, dataclasses, json, os, pathlib, random, resource, statistics, subprocess, sys, time
 from collections.abc import Callable
 from typing import NamedTuple
 
 from delays import delayed
 from scenarios.client import Etcd, find_leader, running
 from servers import ROOT, Servers, Store, run, workspace
-from workloads import FILL, KEYS, LOADS, MARK, Load, Request
+from workloads import MARK, Load, Records, Request, list_loads
 
 PROXY_OFFSET = 500
 BUSY_CALLERS = 16
 IDLE_CORES = 0.3
+SMALL = Records(20_000, 256)
+RECORDS_PER_TRANSACTION, TRANSACTIONS_PER_FILE, LOADING_CALLERS = 100, 1000, 8
 
 
 class Result(NamedTuple):
@@ -29,15 +31,23 @@ class Round(NamedTuple):
     result: Result
     processor_seconds: float
     delivered: float
+    written_bytes: float
 
 
 def prepare(name: str, count: int, make: Callable[[int], Request]) -> None:
     """Writes the requests in the format of the driver, for both protocols."""
     requests = [make(number) for number in range(count)]
-    pathlib.Path(f"{name}.method").write_text(f"/etcdserverpb.{requests[0].method}")
-    encoded = {"rest": [each.rest for each in requests], "grpc": [len(each.message).to_bytes(5, "big") + each.message for each in requests]}
+    calls = [f"/etcdserverpb.{each.method}\0".encode() + len(each.message).to_bytes(5, "big") + each.message for each in requests]
+    encoded = {"rest": [each.rest for each in requests], "grpc": calls}
     for protocol, bodies in encoded.items():
         pathlib.Path(f"{name}.{protocol}").write_bytes(b"".join(len(body).to_bytes(4, sys.byteorder) + body for body in bodies))
+
+
+def count_written_bytes() -> int:
+    """Returns the bytes that the device of the current folder has written, or 0 if the folder has no device."""
+    device = os.stat(".").st_dev
+    counters = pathlib.Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat")
+    return 512 * int(counters.read_text().split()[6]) if counters.exists() else 0
 
 
 def collect(drivers: list[subprocess.Popen[bytes]]) -> Result:
@@ -58,8 +68,8 @@ class Side:
 
     def drive(self, requests: str, callers: int, seconds: float, is_spread: bool = False, mark: str | None = None) -> list[subprocess.Popen[bytes]]:
         ports = self.find_ports()[:3 if is_spread else 1]
-        source = [f"{requests}.rest", "-"] if self.name.startswith("rest") else [f"{requests}.grpc", pathlib.Path(f"{requests}.method").read_text()]
-        arguments = [f"{callers // len(ports)}", f"{seconds}", *source, *([mark] if mark else [])]
+        protocol = "rest" if self.name.startswith("rest") else "grpc"
+        arguments = [f"{callers // len(ports)}", f"{seconds}", f"{requests}.{protocol}", protocol, *([mark] if mark else [])]
         return [subprocess.Popen(["./drive", f"{port}", *arguments], stdout=subprocess.PIPE) for port in ports]
 
     def settle(self) -> None:
@@ -70,26 +80,23 @@ class Side:
             if self.servers.processor_seconds() - before < 0.25 * IDLE_CORES:
                 return
 
-    def fill(self, seconds: int, callers: int) -> None:
-        while collect(self.drive("fill", callers, seconds)).done < KEYS:
-            seconds *= 2
-
     def measure(self, load: Load, seconds: int) -> Round:
         watchers = self.drive("watch", load.watchers.callers, 120, mark=MARK) if load.watchers else []
         time.sleep(1 if watchers else 0)
         self.settle()
-        before = self.servers.processor_seconds()
-        writers = self.drive("fill", BUSY_CALLERS, seconds, load.is_spread) if load.is_busy else []
+        before, written = self.servers.processor_seconds(), count_written_bytes()
+        writers = self.drive("puts", BUSY_CALLERS, seconds, load.is_spread) if load.is_busy else []
         result = collect(self.drive("load", load.callers, seconds, load.is_spread))
         if writers:
             collect(writers)
         self.settle()
         used = (self.servers.processor_seconds() - before) / result.done
+        written = count_written_bytes() - written
         for watcher in watchers:
             watcher.terminate()
         delivered = collect(watchers).marks / result.done / load.watchers.per_put if load.watchers else 1
         self.settle()
-        return Round(result, used, min(1, delivered))
+        return Round(result, used, min(1, delivered), written / result.done)
 
 
 def start(stack: contextlib.ExitStack, programs: pathlib.Path, args: argparse.Namespace) -> list[Side]:
@@ -115,8 +122,25 @@ def start(stack: contextlib.ExitStack, programs: pathlib.Path, args: argparse.Na
     return sides
 
 
-def compare(name: str, sides: list[Side], args: argparse.Namespace) -> None:
-    load = LOADS[name]
+def fill(sides: list[Side], records: Records) -> None:
+    """Stores all records in transactions. The sides take turns, and the time that each needs to settle does not count."""
+    seconds = [0.0] * len(sides)
+    for numbers in in_batches(range(records.count), RECORDS_PER_TRANSACTION * TRANSACTIONS_PER_FILE):
+        transactions = in_batches(numbers, RECORDS_PER_TRANSACTION)
+        prepare("fill", len(transactions), lambda index: records.put_all(transactions[index]))
+        for index, side in enumerate(sides):
+            result = collect(side.drive("fill", LOADING_CALLERS, seconds=0))
+            seconds[index] += result.done / result.rate
+            side.settle()
+    for side, needed in zip(sides, seconds):
+        print(f"{'loading':17} {side.name:9} {records.count / needed:6.0f}/s  ratio {seconds[0] / needed:.2f}", flush=True)
+
+
+def in_batches(numbers: range, size: int) -> list[range]:
+    return [numbers[first:first + size] for first in range(0, len(numbers), size)]
+
+
+def compare(name: str, load: Load, sides: list[Side], args: argparse.Namespace) -> None:
     random.seed(name)
     prepare("load", load.variants, load.request)
     if load.watchers:
@@ -129,15 +153,19 @@ def compare(name: str, sides: list[Side], args: argparse.Namespace) -> None:
         ratios = [mine.result.rate * mine.delivered / each[0].result.rate for mine, each in zip(own, rounds)]
         rate, p50, p99 = map(statistics.median, zip(*((each.result.rate, each.result.p50, each.result.p99) for each in own)))
         used = statistics.median(each.processor_seconds for each in own)
+        written = statistics.mean(each.written_bytes for each in own)
         pages = max(int(pathlib.Path(f"/proc/{process.pid}/statm").read_text().split()[1]) for process in side.servers.processes)
         print(
             f"{name:17} {side.name:9} {rate:6.0f}/s  ratio {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})  "
-            f"p50 {p50:6.1f} ms  p99 {p99:6.1f} ms  processor {used * 1e6:6.0f} µs  resident {pages * resource.getpagesize() >> 20} MiB", flush=True)
+            f"p50 {p50:6.1f} ms  p99 {p99:6.1f} ms  processor {used * 1e6:6.0f} µs  written {written:8.0f} B  "
+            f"resident {pages * resource.getpagesize() >> 20} MiB", flush=True)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--loads", nargs="+", choices=LOADS, default=list(LOADS))
+    parser.add_argument("--loads", nargs="+", choices=list_loads(SMALL), default=list(list_loads(SMALL)))
+    parser.add_argument("--records", type=int, default=SMALL.count, help="at least 1,000")
+    parser.add_argument("--value-bytes", type=int, default=SMALL.value_bytes)
     parser.add_argument("--sides", nargs="+", choices=["rest", "front"], default=["rest"])
     parser.add_argument("--rtt", type=int, default=0, help="the round trip between the servers in milliseconds")
     parser.add_argument("--silo", type=lambda path: pathlib.Path(path).resolve(), help="a folder with another published server")
@@ -146,13 +174,18 @@ def main() -> None:
     for name, default in (("rounds", 7), ("seconds", 2), ("warm-up", 6), ("first-warm-up", 30)):
         parser.add_argument(f"--{name}", type=int, default=default)
     args = parser.parse_args()
+    if args.records < 1000:
+        parser.error("--records must be at least 1,000.")
+    records = Records(args.records, args.value_bytes)
+    loads = list_loads(records)
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     with workspace(args.silo) as programs, contextlib.ExitStack() as stack:
         run("g++", "-O2", "-std=c++20", "-o", "drive", ROOT / "infra/bench/drive.cpp", "-lnghttp2")
-        prepare("fill", FILL.variants, FILL.request)
+        prepare("puts", loads["put"].variants, loads["put"].request)
         sides = start(stack, programs, args)
+        fill(sides, records)
         for side in sides:
             # The store compiles its code, and needs 10 s to move its leaders. etcd does neither.
-            side.fill(8 if side.name == "etcd" else args.first_warm_up, callers=512 if args.rtt else FILL.callers)
+            collect(side.drive("puts", 512 if args.rtt else loads["put"].callers, 8 if side.name == "etcd" else args.first_warm_up))
         for name in args.loads:
-            compare(name, sides, args)
+            compare(name, loads[name], sides, args)

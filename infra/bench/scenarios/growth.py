@@ -1,12 +1,13 @@
 """Measures growing keyspaces in a store of three datacenters.
 
   imported  imports --records into a new keyspace with two silos in each datacenter, while a caller puts records
-  doubled   fills one bucket almost to the size at which it doubles, and then doubles it six times while a caller puts records
+  doubled   fills one bucket with small records, and then doubles it six times while a caller puts records
+  large     fills one bucket almost to the size at which it doubles, exports it, rebuilds a lost replica, and doubles it while a caller puts records
   lock      keeps a lock alive beside large puts in the same keyspace, with one bucket in use and with 64
 
 The exit code is 1 if a caller sees an error, a record is missing, or a silo gets no bucket.
 """
-import argparse, concurrent.futures, contextlib, json, os, random, statistics, sys, tempfile, threading, time, urllib.request
+import argparse, concurrent.futures, contextlib, json, os, random, shutil, statistics, sys, tempfile, threading, time, urllib.request
 from collections.abc import Callable, Iterator
 
 import servers
@@ -43,10 +44,25 @@ def describe(durations: list[float]) -> str:
     return f"median {percentiles[49] * 1000:.0f} ms, p99 {percentiles[98] * 1000:.0f} ms, longest {max(durations) * 1000:.0f} ms"
 
 
-def write_records(path: str, count: int) -> None:
+@contextlib.contextmanager
+def timed(what: str) -> Iterator[None]:
+    began = time.monotonic()
+    yield
+    print(f"{what} took {time.monotonic() - began:.0f} s", flush=True)
+
+
+def double(store: Store, count: int) -> None:
+    began = time.monotonic()
+    with repeating(lambda number: store.call(f"{ORDERS}/kv/probe/{number}", b"1", DATACENTERS[number % 3]), pause=0.01, callers=4) as puts:
+        store.ostore(f"keyspace split orders --buckets {2 * count} --wait 5m")
+        time.sleep(3)  # The leaders of the children move after the doubling.
+    print(f"{count} to {2 * count} buckets took {time.monotonic() - began - 3:.0f} s; {len(puts)} puts beside it: {describe(puts)}", flush=True)
+
+
+def write_records(path: str, count: int, value_bytes: int = 100) -> None:
     with open(path, "w", encoding="utf-8") as file:
         for number in range(count):
-            print(json.dumps({"key": f"order/{number:08}", "text": random.randbytes(50).hex()}), file=file)
+            print(json.dumps({"key": f"order/{number:08}", "text": random.randbytes(value_bytes // 2).hex()}), file=file)
 
 
 def imported(options: argparse.Namespace) -> None:
@@ -79,11 +95,25 @@ def doubled(options: argparse.Namespace) -> None:
         for datacenter in DATACENTERS:
             store.call(f"{ORDERS}/kv/warm", b"1", datacenter)
         while (count := store.call(ORDERS)["bucketsInUse"]) < 64:
-            began = time.monotonic()
-            with repeating(lambda number: store.call(f"{ORDERS}/kv/probe/{number}", b"1", DATACENTERS[number % 3]), pause=0.01, callers=4) as puts:
-                store.ostore(f"keyspace split orders --buckets {2 * count} --wait 5m")
-                time.sleep(3)  # The leaders of the children move after the doubling.
-            print(f"{count} to {2 * count} buckets took {time.monotonic() - began - 3:.0f} s; {len(puts)} puts beside it: {describe(puts)}", flush=True)
+            double(store, count)
+
+
+def large(options: argparse.Namespace) -> None:
+    write_records("records.ndjson", 1_000_000, value_bytes=1000)
+    with started(options, pairs=False) as store:
+        store.ostore("keyspace create orders")
+        with timed("the import"):
+            store.ostore("import records.ndjson --keyspace orders", tuple(DATACENTERS))
+        with timed("the export"):
+            servers.run(options.programs / "cli/ostore", "export", "export.ndjson", "--keyspace", "orders", "--endpoints", store.url("dc2"))
+        store.kill("dc3")
+        shutil.rmtree("store/dc3")
+        with timed("the rebuild of dc3, with its start"):
+            store.restart("dc3")
+            store.settle()
+        for datacenter in DATACENTERS:
+            store.call(f"{ORDERS}/kv/warm", b"1", datacenter)
+        double(store, store.call(ORDERS)["bucketsInUse"])
 
 
 def lock(options: argparse.Namespace) -> None:
@@ -107,7 +137,7 @@ def measure_lock(store: Store, keyspace: str) -> None:
 
 
 def main() -> None:
-    steps = {step.__name__: step for step in (imported, doubled, lock)}
+    steps = {step.__name__: step for step in (imported, doubled, large, lock)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--steps", nargs="+", choices=steps, default=list(steps))
     parser.add_argument("--records", type=int, default=5_000_000, help="imported: the number of records, each with a value of 100 bytes")

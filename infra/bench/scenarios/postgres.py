@@ -21,7 +21,7 @@ DATACENTERS = (1, 2, 3)
 
 
 def program(name):
-    found = shutil.which(name, path=os.pathsep.join([*sorted(glob.glob("/usr/lib/postgresql/*/bin"), reverse=True), os.environ["PATH"]]))
+    found = shutil.which(name, path=os.pathsep.join([os.environ["PATH"], *sorted(glob.glob("/usr/lib/postgresql/*/bin"), reverse=True)]))
     return found or sys.exit(f"{name} is not installed. The package postgresql has it.")
 
 
