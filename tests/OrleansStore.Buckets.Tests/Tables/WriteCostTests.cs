@@ -45,7 +45,7 @@ public sealed class WriteCostTests
     [InlineData(0, long.MaxValue, long.MaxValue, 1)]
     [InlineData(3, long.MaxValue, long.MaxValue, 8)]
     [InlineData(3, 64L << 20, long.MaxValue, 2)]
-    [InlineData(3, long.MaxValue, 96L << 20, 3)]
+    [InlineData(3, long.MaxValue, 768L << 20, 3)]
     [InlineData(3, long.MaxValue, 0, 1)]
     public void Flush_FollowsAMebibyteOfLogForEachSlot_IfMemoryAndDiskAllow(int slotBits, long maxRangeBytes, long freeBytes, int mebibytes)
     {

@@ -26,8 +26,11 @@ internal sealed class SnapshotKeeper(
     // minimum interval, which keeps a restart short.
     private const int HistoryLogDivisor = 4;
 
-    // The changes take up to three times the size of their log. Their flush must begin long before they reach the FlushBarrier or fill the disk.
-    private const int FlushRoomDivisor = 32;
+    // The changes take about twice the size of their log. Their flush must begin long before they reach the limit of the FlushBarrier.
+    private const int FlushRangeDivisor = 32;
+
+    // A long log, and the large table that follows it, must not take the room that a split needs on a small disk.
+    private const int FlushSpaceDivisor = 256;
 
     // When disk space is short, the minimum snapshot interval is divided by this number.
     private const int ShortIntervalDivisor = 16;
@@ -86,8 +89,8 @@ internal sealed class SnapshotKeeper(
     private LogIndex LatestIndex => Latest?.Metadata.Index ?? LogIndex.None;
 
     // Small flushes would make the chain of tables long, and each of its tiers rewrites the records and the history once more.
-    private long FlushLogBytes =>
-        Math.Min(minLogBytes * conditions.Share.FlushFactor, Math.Min(conditions.MaxRangeBytes, conditions.ReadFreeBytes()) / FlushRoomDivisor);
+    private long FlushLogBytes => Math.Min(
+        minLogBytes * conditions.Share.FlushFactor, Math.Min(conditions.MaxRangeBytes / FlushRangeDivisor, conditions.ReadFreeBytes() / FlushSpaceDivisor));
 
     // A log-only snapshot taken at any other point could replace the full one that a leader sends.
     private bool MayTake => !applied.State.IsHollow || applied.IsWitness || applied.VacatedAt == applied.Index;
