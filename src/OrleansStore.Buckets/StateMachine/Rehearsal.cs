@@ -6,7 +6,7 @@ using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <summary>Brings the blocks that a command needs into the cache, by applying it to a copy of the state that is then discarded.</summary>
+/// <summary>Reads what a command needs ahead of its apply: by looking up its keys, or by applying it to a copy of the state that is then discarded.</summary>
 /// <remarks>The copy may lack earlier commands, so the real command can still miss the cache. That costs time, and never changes a result.</remarks>
 internal static class Rehearsal
 {

@@ -9,7 +9,7 @@ namespace OrleansStore.Buckets.Replicas.Log;
 /// <remarks>
 /// A snapshot is due when it would reclaim more bytes than the state has. Before the bucket sleeps, a quarter of that is enough, because the next request must
 /// wait for the replay. A snapshot without tables also rewrites the history, so a busy replica waits for a log of a quarter of its history too.
-/// <para>A bucket with tables flushes after a MiB of log for each of its slots, which bounds the replay at a start.</para>
+/// <para>A bucket with tables flushes after a MiB of log for each of its slots, or earlier if room is scarce. That bounds the replay at a start.</para>
 /// </remarks>
 internal sealed class SnapshotKeeper(
     RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, LogCompactor compactor, ReplicaEffects effects,
