@@ -24,7 +24,7 @@ public sealed class StorageHost
         MaxRetainedFactor = 2,
         CopyBudgetBytes = 4096,
         MinReserveBytes = 0,
-        Tables = new(BlockBytes: 256, MaxOpenFiles: 4),
+        Tables = new(BlockBytes: 256, MaxOpenFiles: 4, MinSeparatedBytes: 16, MinSourceBytes: 256),
     };
 
     private readonly DataFolder _folder;

@@ -26,10 +26,11 @@ internal interface ITableSet
     /// <param name="key">The key.</param>
     /// <param name="decode">Builds the result.</param>
     /// <param name="maxKeptBytes">The caller keeps an entry up to this size itself and will replace it, so the cache needs only its neighbors.</param>
-    byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode, int maxKeptBytes = 0);
+    /// <param name="decodeOutline">If given, it builds the result for a separated value from its <see cref="ITableCursor.TryGetOutline">outline</see>.</param>
+    byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode, int maxKeptBytes = 0, EntryDecoder? decodeOutline = null);
 
     /// <summary>As <see cref="Find"/>, but returns false instead of reading. Without a decoder, the entry is always null.</summary>
-    bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry);
+    bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry, EntryDecoder? decodeOutline = null);
 
     /// <summary>Returns a cursor before the first entry that is not below a key. It ends with the section of that key.</summary>
     ITableCursor Seek(ReadOnlySpan<byte> start);

@@ -7,4 +7,7 @@ namespace OrleansStore.Tables;
 internal readonly record struct TableChange(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, int Weight)
 {
     public const int MaxKeyBytes = 2048;
+
+    /// <summary>A last part of the value, which <see cref="Value"/> lacks. The basis of the flush must have it as the separated value of its origin.</summary>
+    public ValuePart? Omitted { get; init; }
 }

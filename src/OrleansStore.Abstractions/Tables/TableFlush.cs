@@ -10,4 +10,8 @@ namespace OrleansStore.Tables;
 /// <param name="Floors">
 /// Keys of sections whose weights are 0. The entries below such a key in its section are never read from the new set or its successors, so merges drop them.
 /// </param>
-internal sealed record TableFlush(ITableSet? Basis, IEnumerable<TableChange> Changes, long ExpectedBytes, long LiveBytes, ImmutableArray<byte[]> Floors);
+internal sealed record TableFlush(ITableSet? Basis, IEnumerable<TableChange> Changes, long ExpectedBytes, long LiveBytes, ImmutableArray<byte[]> Floors)
+{
+    /// <summary>Finds the parts of values to store apart. Without it, the table keeps the format that earlier releases can read.</summary>
+    public PartFinder? FindParts { get; init; }
+}

@@ -1,4 +1,7 @@
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Tables;
+using OrleansStore.Diagnostics;
+using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.History;
 
@@ -14,6 +17,7 @@ public readonly record struct ChangeEvent(ChangeKind Kind, PackedRecord Record, 
     /// <summary>
     /// The record before the change. Not valid if there was none, or if the change was applied below feature level 2. The bytes are shared, not copied.
     /// </summary>
+    /// <remarks>An event that has not been flushed may have only the head of a stored record. Readers of the history get the whole one.</remarks>
     public PackedRecord Previous { get; init; }
 
     /// <summary>Whether the change took no revision and is not in the history. See <see cref="SilentRecords"/>.</summary>
@@ -35,7 +39,29 @@ public readonly record struct ChangeEvent(ChangeKind Kind, PackedRecord Record, 
     public Revision Revision => Record.ModifyRevision;
 
     /// <summary>The bytes this event counts for against <see cref="StateMachine.BucketLimits.MaxHistoryBytes"/>.</summary>
-    public long SizeBytes => Run?.Bytes ?? (OverheadBytes + Record.Bytes.Length + Previous.Bytes.Length);
+    public long SizeBytes => Run?.Bytes ?? (OverheadBytes + RecordHead.LengthOf(Record) + RecordHead.LengthOf(Previous));
+
+    /// <summary>Returns the event with its whole previous record. The tables are those of its state, which has not flushed it yet.</summary>
+    internal ChangeEvent Complete(ITableSet? tables)
+    {
+        if (!RecordHead.IsHead(Previous))
+        {
+            return this;
+        }
+
+        var whole = StoredItems<ByKey>.Read(tables!, ByKey.Of(Previous.Item));
+        Invariant.Check(whole is not null && RecordHead.Of(whole) == Previous, "the tables keep a replaced record until its event is flushed");
+        return this with { Previous = new PackedRecord(whole) };
+    }
+
+    /// <summary>Returns a slot that reads its previous record from certain tables, for a history that does not have them.</summary>
+    internal ChangeEvent ReferTo(ITableSet? tables)
+    {
+        var change = this;
+        return RecordHead.IsHead(Previous)
+            ? this with { Previous = default, Run = new ChangeRun(tables!, _ => [change.Complete(tables)]) { Count = 1, Bytes = SizeBytes } }
+            : this;
+    }
 
     /// <summary>Returns an event that stands for a run. Its key is a placeholder in the default namespace.</summary>
     internal static ChangeEvent Of(ChangeRun run, Revision revision, WallTime time)

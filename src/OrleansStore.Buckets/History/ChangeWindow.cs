@@ -27,8 +27,8 @@ internal sealed class ChangeWindow
         _isDescending = isDescending;
         _maxBytes = (LoadFactor * history.Tables?.LoadBytes) ?? long.MaxValue;
         var (revision, number) = (Revision.None, 0);
-        Func<Revision, int, IEnumerable<ChangeEvent>> readHistory = history.From;
-        foreach (var change in history.From(from))
+        Func<Revision, int, IEnumerable<ChangeEvent>> readHistory = (first, skip) => history.From(first, skip);
+        foreach (var change in history.From(from, needsValues: HistoryView.NoValues))
         {
             (revision, number) = (change.Revision, change.Revision == revision ? number + 1 : 0);
             Searched++;
@@ -37,7 +37,7 @@ internal sealed class ChangeWindow
 
         foreach (var slot in latest)
         {
-            IEnumerable<ChangeEvent> ReadSlot(Revision _, int skip) => slot.Run?.Read(skip) ?? [slot];
+            IEnumerable<ChangeEvent> ReadSlot(Revision _, int skip) => slot.Run?.Read(skip) ?? [slot.Complete(history.Tables)];
             foreach (var (index, change) in ReadSlot(default, 0).Index())
             {
                 Add(change, isWanted(change, false), ReadSlot, index);
@@ -84,8 +84,8 @@ internal sealed class ChangeWindow
             return;
         }
 
-        var isKept = !change.Previous.IsValid || change.Previous.ValueBytes <= PackedRecord.SmallValueBytes
-            || _bytes + change.Previous.ValueBytes <= _maxBytes / 4;
+        var isKept = !change.Previous.IsValid || (!RecordHead.IsHead(change.Previous)
+            && (change.Previous.ValueBytes <= PackedRecord.SmallValueBytes || _bytes + change.Previous.ValueBytes <= _maxBytes / 4));
         var last = new KeyChange(change, isKept ? null : read, number);
         var key = change.Record.DetachedKey;
         ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(_changed, key, out var exists);

@@ -1,7 +1,9 @@
 namespace OrleansStore.Buckets.History;
 
 /// <summary>Goes through the events of a <see cref="HistoryView"/> from the oldest on.</summary>
-internal struct HistoryCursor(HistoryChunk chunk, int offset, int count, StoredEvents stored = default, Revision compacted = default)
+/// <remarks>An event that <c>needsValues</c> rejects may have a <see cref="Records.RecordHead"/> for either record, which saves a read.</remarks>
+internal struct HistoryCursor(
+    HistoryChunk chunk, int offset, int count, StoredEvents stored = default, Revision compacted = default, Predicate<ChangeEvent>? needsValues = null)
 {
     private HistoryChunk _chunk = chunk;
     private int _offset = offset;
@@ -20,7 +22,7 @@ internal struct HistoryCursor(HistoryChunk chunk, int offset, int count, StoredE
     {
         if (_storedFrom is { } from)
         {
-            (_loaded, _storedFrom, _skip) = (HistoryEntries.ReadEvents(stored.Tables!, from, _skip).GetEnumerator(), null, 0);
+            (_loaded, _storedFrom, _skip) = (HistoryEntries.ReadEvents(stored.Tables!, from, _skip, needsValues).GetEnumerator(), null, 0);
         }
 
         while (_loaded?.MoveNext() != true)
@@ -33,6 +35,7 @@ internal struct HistoryCursor(HistoryChunk chunk, int offset, int count, StoredE
             (_loaded, _skip) = (Current.Run?.Read(_skip).GetEnumerator(), 0);
             if (_loaded is null)
             {
+                Current = needsValues?.Invoke(Current) == false ? Current : Current.Complete(stored.Tables);
                 return true;
             }
         }

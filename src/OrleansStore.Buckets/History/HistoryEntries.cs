@@ -37,7 +37,8 @@ internal static class HistoryEntries
     /// <param name="isComplete">Whether the last revision has all its events.</param>
     /// <param name="buffer">Holds each value.</param>
     public static IEnumerable<TableChange> ListChanges(HistoryView history, RevisionSummary begun, bool isComplete, ArrayBufferWriter<byte> buffer) =>
-        ListChanges(history.Resident.From(Revision.None), history.ListUnflushed(begun).SkipLast(isComplete ? 0 : 1), begun, buffer);
+        ListChanges(
+            history.Resident.From(Revision.None, needsValues: HistoryView.NoValues), history.ListUnflushed(begun).SkipLast(isComplete ? 0 : 1), begun, buffer);
 
     /// <summary>Encodes events, and then the summaries of their revisions.</summary>
     public static IEnumerable<TableChange> ListChanges(
@@ -47,7 +48,7 @@ internal static class HistoryEntries
         foreach (var change in events)
         {
             (revision, number) = (change.Revision, change.Revision == revision ? number + 1 : 0);
-            yield return new TableChange(WriteKey(key, TableSection.Events, revision, number), Encode(change, buffer), Weight: 0);
+            yield return Encode(WriteKey(key, TableSection.Events, revision, number), change, buffer);
         }
 
         foreach (var summaries in revisions.Chunk(SummariesPerEntry))
@@ -72,12 +73,16 @@ internal static class HistoryEntries
         }
     }
 
-    public static IEnumerable<ChangeEvent> ReadEvents(ITableSet tables, Revision from, int skip = 0)
+    /// <inheritdoc cref="HistoryView.From"/>
+    public static IEnumerable<ChangeEvent> ReadEvents(ITableSet tables, Revision from, int skip = 0, Predicate<ChangeEvent>? needsValues = null)
     {
         using var cursor = tables.Seek(WriteKey(new byte[KeyBytes], TableSection.Events, from, skip));
         while (cursor.MoveNext())
         {
-            yield return DecodeEvent(cursor.Value);
+            yield return needsValues is not null && cursor.TryGetOutline(out var outline) && DecodeEvent(outline, RecordHead.Of) is var heads
+                && !needsValues(heads)
+                ? heads
+                : DecodeEvent(cursor.Value, static packed => new PackedRecord(packed.ToArray()));
         }
     }
 
@@ -96,6 +101,13 @@ internal static class HistoryEntries
         }
     }
 
+    /// <summary>Returns the places of the packed records in the value of an event. That of the previous one can be empty.</summary>
+    public static (Range Record, Range Previous) FindRecords(ReadOnlySpan<byte> value)
+    {
+        var end = EventHeaderBytes + BinaryPrimitives.ReadInt32LittleEndian(value[(EventHeaderBytes - sizeof(int))..]);
+        return (EventHeaderBytes..end, end..);
+    }
+
     private static byte[] WriteKey(byte[] key, TableSection section, Revision revision, int number = 0)
     {
         key[0] = (byte)section;
@@ -104,17 +116,23 @@ internal static class HistoryEntries
         return key;
     }
 
-    private static ReadOnlyMemory<byte> Encode(ChangeEvent change, ArrayBufferWriter<byte> buffer)
+    private static TableChange Encode(byte[] key, ChangeEvent change, ArrayBufferWriter<byte> buffer)
     {
+        var isHead = RecordHead.IsHead(change.Previous);
+        var previous = isHead ? RecordHead.StartOf(change.Previous) : change.Previous.Bytes.Span;
+        var previousOffset = EventHeaderBytes + change.Record.Bytes.Length;
         buffer.ResetWrittenCount();
-        var value = buffer.GetMemory(EventHeaderBytes + change.Record.Bytes.Length + change.Previous.Bytes.Length);
+        var value = buffer.GetMemory(previousOffset + previous.Length);
         var writer = new SpanWriter(value.Span);
         writer.Write((byte)change.Kind);
         writer.Write(change.Time);
         writer.Write((uint)change.Record.Bytes.Length);
         writer.Write(change.Record.Bytes.Span);
-        writer.Write(change.Previous.Bytes.Span);
-        return value[..writer.Offset];
+        writer.Write(previous);
+        return new TableChange(key, value[..writer.Offset], Weight: 0)
+        {
+            Omitted = isHead ? RecordParts.PartOf(previous, previousOffset, RecordHead.LengthOf(change.Previous), isPrevious: true) : null,
+        };
     }
 
     private static ReadOnlyMemory<byte> Encode(RevisionSummary[] summaries, ArrayBufferWriter<byte> buffer)
@@ -133,15 +151,12 @@ internal static class HistoryEntries
         return value[..writer.Offset];
     }
 
-    private static ChangeEvent DecodeEvent(ReadOnlySpan<byte> value)
+    private static ChangeEvent DecodeEvent(ReadOnlySpan<byte> value, Func<ReadOnlySpan<byte>, PackedRecord> copy)
     {
         var reader = new SpanReader(value, "A stored event");
         var (kind, time) = ((ChangeKind)reader.ReadByte("kind"), reader.ReadWallTime("time"));
         var record = reader.Take(reader.ReadLength("record length", 1, PackedRecord.MaxExtendedBytes), "record");
-        return new ChangeEvent(kind, new PackedRecord(record.ToArray()), time)
-        {
-            Previous = reader.Remaining == 0 ? default : new PackedRecord(value[^reader.Remaining..].ToArray()),
-        };
+        return new ChangeEvent(kind, copy(record), time) { Previous = reader.Remaining == 0 ? default : copy(value[^reader.Remaining..]) };
     }
 
     private static RevisionSummary DecodeSummary(ReadOnlySpan<byte> value)

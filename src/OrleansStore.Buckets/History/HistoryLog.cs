@@ -56,6 +56,11 @@ internal sealed class HistoryLog
     /// <summary>Receives the events that are dropped; null if they are discarded.</summary>
     public EvictedChanges? Evicted { get; set; }
 
+    /// <summary>
+    /// Whether a new event may have only the head of its stored previous record. A watch would read that record in its turn, instead of ahead of the apply.
+    /// </summary>
+    public bool TakesHeads => _stored.Tables is not null && Evicted is null;
+
     /// <summary>The current history. Valid until the next change.</summary>
     public HistoryView Current => new(_first, _offset, _slots, Count, Compacted, _stored);
 
@@ -74,10 +79,13 @@ internal sealed class HistoryLog
     }
 
     /// <summary>As <see cref="HistoryView.From"/>. A watch reads the latest revisions all the time, so this finds them without passing all chunks.</summary>
-    public IEnumerable<ChangeEvent> From(Revision revision, int skip = 0)
+    public IEnumerable<ChangeEvent> From(Revision revision, int skip = 0, Predicate<ChangeEvent>? needsValues = null)
     {
         var slots = (_recent.Following * HistoryChunk.Capacity) + _last.Count;
-        return (_recent.Chunk is { } chunk && chunk[0].Revision < revision ? new HistoryView(chunk, 0, slots, slots, Compacted) : Current).From(revision, skip);
+        var view = _recent.Chunk is { } chunk && chunk[0].Revision < revision
+            ? new HistoryView(chunk, 0, slots, slots, Compacted, _stored with { Count = 0 })
+            : Current;
+        return view.From(revision, skip, needsValues);
     }
 
     /// <summary>Returns a copy that any thread may read, and that must not be changed.</summary>
@@ -101,7 +109,8 @@ internal sealed class HistoryLog
             var slot = cursor.Current with { Run = cursor.Current.Run?.Filter(isKept) };
             if (slot.Run is null ? isKept(slot) : slot.Count > 0)
             {
-                Append(slot);
+                // The new tables lack the records of the other half.
+                Append(slot.ReferTo(source.Tables));
             }
         }
     }
@@ -268,7 +277,7 @@ internal sealed class HistoryLog
         {
             Count -= _first[_offset].Count;
             Bytes -= _first[_offset].SizeBytes;
-            Evicted?.Add(_first[_offset]);
+            Evicted?.Add(_first[_offset].Complete(_stored.Tables));
             FreeFirst();
         }
 

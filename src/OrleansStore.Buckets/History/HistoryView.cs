@@ -5,6 +5,9 @@ namespace OrleansStore.Buckets.History;
 /// <summary>The events of a <see cref="HistoryLog"/> at one moment.</summary>
 internal readonly struct HistoryView(HistoryChunk first, int offset, int slots, int count, Revision compacted, StoredEvents stored = default)
 {
+    /// <summary>Rejects all events, for a reader that needs only their keys and headers.</summary>
+    public static Predicate<ChangeEvent> NoValues { get; } = static _ => false;
+
     public int Count => count;
 
     public Revision Compacted => compacted;
@@ -13,14 +16,15 @@ internal readonly struct HistoryView(HistoryChunk first, int offset, int slots, 
     public ITableSet? Tables => stored.Tables;
 
     /// <summary>The events that have not been flushed.</summary>
-    public HistoryView Resident => new(first, offset, slots, count - stored.Count, stored.Count > 0 ? stored.Last : compacted);
+    public HistoryView Resident => new(first, offset, slots, count - stored.Count, stored.Count > 0 ? stored.Last : compacted, stored with { Count = 0 });
 
-    public HistoryCursor Start() => new(first, offset, slots, stored, compacted);
+    public HistoryCursor Start(Predicate<ChangeEvent>? needsValues = null) => new(first, offset, slots, stored, compacted, needsValues);
 
     /// <summary>Returns the events from a revision on, except for a number of that revision's first ones.</summary>
-    public IEnumerable<ChangeEvent> From(Revision revision, int skip = 0)
+    /// <inheritdoc cref="HistoryCursor" path="/remarks"/>
+    public IEnumerable<ChangeEvent> From(Revision revision, int skip = 0, Predicate<ChangeEvent>? needsValues = null)
     {
-        var cursor = Start();
+        var cursor = Start(needsValues);
         for (cursor.Seek(revision, skip); cursor.MoveNext();)
         {
             yield return cursor.Current;
@@ -36,7 +40,7 @@ internal readonly struct HistoryView(HistoryChunk first, int offset, int slots, 
 
     /// <summary>Returns the time of a revision, or null if it has no event here.</summary>
     public WallTime? FindTime(Revision revision) =>
-        From(revision).FirstOrDefault() is { Record.IsValid: true } change && change.Revision == revision ? change.Time : null;
+        From(revision, needsValues: NoValues).FirstOrDefault() is { Record.IsValid: true } change && change.Revision == revision ? change.Time : null;
 
     /// <summary>Collects the events from a revision on, whole revisions only.</summary>
     public HistoryPage Read(Revision from, int maxEvents, List<ChangeEvent> page)

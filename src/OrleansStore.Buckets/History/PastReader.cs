@@ -77,14 +77,15 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
     /// <summary>Whether a restore skipped a revision. It then belongs to the exported store, whose past is not known here.</summary>
     /// <remarks>The other gaps are revisions that changed only keys of the other half of a split.</remarks>
     private bool WasSkipped(Revision wanted) =>
-        wanted > history.Compacted && history.From(wanted).Take(1).Any(change => change.Revision > wanted && RevisionAdvance.IsAdvance(change.StoreKey));
+        wanted > history.Compacted && history.From(wanted, needsValues: HistoryView.NoValues).Take(1)
+            .Any(change => change.Revision > wanted && RevisionAdvance.IsAdvance(change.StoreKey));
 
     /// <summary>The first moment since which all changes of a range are known, with the records before them.</summary>
     private (Revision Revision, WallTime Time) FindOldest(KeyRange range)
     {
         var oldest = (history.Compacted, Time: appliedTime);
         var isFirst = true;
-        for (var cursor = history.Start(); cursor.MoveNext(); isFirst = false)
+        for (var cursor = history.Start(HistoryView.NoValues); cursor.MoveNext(); isFirst = false)
         {
             var change = cursor.Current;
             if (isFirst)

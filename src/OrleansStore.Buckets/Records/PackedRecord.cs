@@ -66,7 +66,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     public Revision CreateRevision => new(BinaryPrimitives.ReadUInt64LittleEndian(_bytes));
 
     /// <summary>The revision that last changed the record, which is its ETag. In a tombstone, the revision that removed it.</summary>
-    public Revision ModifyRevision => new(BinaryPrimitives.ReadUInt64LittleEndian(_bytes.AsSpan(ModifyOffset)));
+    public Revision ModifyRevision => ModifyRevisionOf(_bytes);
 
     /// <summary>How often the record was put since it was made, from 1; 0 in a tombstone.</summary>
     public ulong Version => BinaryPrimitives.ReadUInt64LittleEndian(_bytes.AsSpan(VersionOffset));
@@ -122,7 +122,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
 
     private bool HasExtension => (_bytes[OptionsOffset] & ExtensionOption) != 0;
 
-    private int ExtensionOffset => NamespaceOffset(_bytes) + NamespaceBytes + KeyLength(_bytes);
+    private int ExtensionOffset => KeyEnd(_bytes);
 
     private int ContentTypeOffset => ExtensionOffset + (HasExtension ? RecordExtension.Bytes : 0);
 
@@ -274,15 +274,19 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         key.CopyTo(destination[NamespaceBytes..]);
     }
 
+    internal static Revision ModifyRevisionOf(ReadOnlySpan<byte> item) => new(BinaryPrimitives.ReadUInt64LittleEndian(item[ModifyOffset..]));
+
     internal static bool HasExpiry(byte[] item) => (item[OptionsOffset] & ExpiryOption) != 0;
 
-    internal static int NamespaceOffset(byte[] item)
+    internal static int NamespaceOffset(ReadOnlySpan<byte> item)
     {
         var options = item[OptionsOffset];
         return HeaderBytes + ((options & OwnerOption) != 0 ? OwnerBytes : 0) + ((options & ExpiryOption) != 0 ? ExpiryBytes : 0);
     }
 
-    internal static int KeyLength(byte[] item) => BinaryPrimitives.ReadUInt16LittleEndian(item.AsSpan(KeyLengthOffset));
+    internal static int KeyEnd(ReadOnlySpan<byte> item) => NamespaceOffset(item) + NamespaceBytes + KeyLength(item);
+
+    internal static int KeyLength(ReadOnlySpan<byte> item) => BinaryPrimitives.ReadUInt16LittleEndian(item[KeyLengthOffset..]);
 
     private static bool HasOwner(byte[] item) => (item[OptionsOffset] & OwnerOption) != 0;
 

@@ -112,11 +112,11 @@ public readonly struct RecordReader
     }
 
     /// <inheritdoc cref="LayeredView{TKey}.LookAhead"/>
-    internal void LookAhead(StoreKey key, int maxBytes, ref KeyLookups<ByKey>? lookups)
+    internal void LookAhead(StoreKey key, int maxBytes, bool takesHead, ref KeyLookups<ByKey>? lookups)
     {
         Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Bytes.Length];
         PackedRecord.WriteMapKey(mapKey, key.Namespace, key.Bytes.Span);
-        In(key.Namespace).LookAhead(mapKey, maxBytes, ref lookups);
+        In(key.Namespace).LookAhead(mapKey, maxBytes, takesHead ? RecordHead.Decode : null, ref lookups);
     }
 
     /// <summary>Returns the records with a key prefix, in key order. Enumerate them before the state's next command.</summary>

@@ -64,6 +64,26 @@ internal sealed class RecordTable
 
     public PackedRecord? Find(ReadOnlySpan<byte> mapKey) => _records.Current.Find(mapKey) is { } item ? new PackedRecord(item) : null;
 
+    /// <summary>Finds the record that a put replaces. It is not valid if there is none.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="takesHead">Whether a <see cref="RecordHead"/> is enough.</param>
+    /// <param name="source">As for <see cref="SourceOf"/>.</param>
+    public PackedRecord FindReplaced(StoreKey key, bool takesHead, out StoredItems<ByKey>? source)
+    {
+        Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Bytes.Length];
+        PackedRecord.WriteMapKey(mapKey, key.Namespace, key.Bytes.Span);
+        var (records, stored) = (_records.Current, key.Namespace == NamespaceId.System ? null : _records.Stored);
+        if (records.FindResident(mapKey) is { } resident)
+        {
+            source = null;
+            return new PackedRecord(resident);
+        }
+
+        var item = stored is null ? null : records.FindStored(mapKey, takesHead ? RecordHead.Decode : null);
+        source = item is null ? null : stored;
+        return item is null ? default : new PackedRecord(item);
+    }
+
     /// <summary>Returns the stored items from which a present record can be read again, or null if it is in memory.</summary>
     public StoredItems<ByKey>? SourceOf(PackedRecord record) =>
         _records.Stored is { } stored && record.IsValid && _records.Current.Resident.Find(ByKey.Of(record.Item)) is null ? stored : null;
@@ -101,9 +121,16 @@ internal sealed class RecordTable
         }
     }
 
-    public void Put(PackedRecord record)
+    /// <param name="record">The record.</param>
+    /// <param name="stored">The record of its key or the head of it, if the caller knows that it is only in tables. That saves a lookup.</param>
+    public void Put(PackedRecord record, PackedRecord stored = default)
     {
-        if (_records.Put(record.Item) is { } replaced)
+        if (stored.IsValid)
+        {
+            _records.ReplaceStored(record.Item);
+            Forget(stored.Item);
+        }
+        else if (_records.Put(record.Item) is { } replaced)
         {
             Forget(replaced);
         }
@@ -238,7 +265,7 @@ internal sealed class RecordTable
     private void Forget(byte[] item)
     {
         var record = new PackedRecord(item);
-        Bytes -= item.Length + VersionStub.MissingBytesOf(record);
+        Bytes -= RecordHead.LengthOf(record) + VersionStub.MissingBytesOf(record);
         _own.Count(record, -1);
         _files.Count(record, -1);
         if (record.Owner is not null)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 
@@ -31,7 +32,7 @@ internal static class CutChanges
 
         var changes = ImmutableArray.CreateBuilder<ChangedKey>();
         var (bytes, hasMore) = (0L, false);
-        foreach (var change in state.ListChanges(request.From, request.Skip).TakeWhile(change => change.Revision <= last))
+        foreach (var change in state.ListChanges(request.From, request.Skip, HistoryView.NoValues).TakeWhile(change => change.Revision <= last))
         {
             hasMore = changes.Count == MaxChanges || bytes >= MaxHistoryBytes;
             if (hasMore)

@@ -33,9 +33,10 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
     public TableFlush ToTableFlush(ITableSet source, StoredTotals whole)
     {
         var bytes = whole.LiveBytes - (whole.Records.Bytes / 2);
-        var events = HistoryEntries.ReadEvents(source, whole.Compacted.Next).Where(history.Contains);
+        var events = HistoryEntries.ReadEvents(source, whole.Compacted.Next, needsValues: history.Contains).Where(history.Contains);
+        var heads = HistoryEntries.ReadEvents(source, whole.Compacted.Next, needsValues: HistoryView.NoValues).Where(history.Contains);
         var changes = Enum.GetValues<TableSection>().Where(static section => section < TableSection.Events).SelectMany(section => Copy(source, section))
-            .Concat(HistoryEntries.ListChanges(events, HistoryEntries.Summarize(events), begun: default, new ArrayBufferWriter<byte>()));
+            .Concat(HistoryEntries.ListChanges(events, HistoryEntries.Summarize(heads), begun: default, new ArrayBufferWriter<byte>()));
         return new TableFlush(Basis: null, changes, bytes, bytes, Floors: []);
     }
 
@@ -54,7 +55,7 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         using var cursor = source.Seek([(byte)section]);
         while (cursor.MoveNext())
         {
-            if (!TryCount(section, StoredItems<ByKey>.Decode(cursor.Key, cursor.Value)))
+            if (!TryCount(section, cursor))
             {
                 yield return new TableChange(cursor.Key.ToArray(), Value: default, Weight: -1);
             }
@@ -67,7 +68,7 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         using var cursor = source.Seek([(byte)section]);
         while (cursor.MoveNext())
         {
-            if (TryCount(section, StoredItems<ByKey>.Decode(cursor.Key, cursor.Value)))
+            if (TryCount(section, cursor))
             {
                 buffer.ResetWrittenCount();
                 buffer.Write(cursor.Key);
@@ -77,8 +78,18 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         }
     }
 
-    private bool TryCount(TableSection section, byte[] item) =>
-        section <= TableSection.RecordsByOwner ? TryCount(section, new PackedRecord(item)) : TryCount(section, new KeyItem(item));
+    private bool TryCount(TableSection section, ITableCursor cursor)
+    {
+        // The counts need the values only of the store's own records.
+        var head = cursor.TryGetOutline(out var outline) ? new PackedRecord(RecordHead.Decode(cursor.Key, outline)) : default;
+        if (head.IsValid && head.Namespace == NamespaceId.Default)
+        {
+            return TryCount(section, head);
+        }
+
+        var item = StoredItems<ByKey>.Decode(cursor.Key, cursor.Value);
+        return section <= TableSection.RecordsByOwner ? TryCount(section, new PackedRecord(item)) : TryCount(section, new KeyItem(item));
+    }
 
     private bool TryCount(TableSection section, KeyItem key)
     {
@@ -99,7 +110,8 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         {
             var (count, expiring, owned, bytes, files) = Totals;
             files.Count(record, 1);
-            Totals = new(count + 1, expiring + (record.ExpiresAt is null ? 0 : 1), owned + (record.Owner is null ? 0 : 1), bytes + record.Item.Length, files);
+            bytes += RecordHead.LengthOf(record);
+            Totals = new(count + 1, expiring + (record.ExpiresAt is null ? 0 : 1), owned + (record.Owner is null ? 0 : 1), bytes, files);
         }
 
         return isOwn;

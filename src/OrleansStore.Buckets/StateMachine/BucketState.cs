@@ -228,7 +228,8 @@ public sealed class BucketState
     internal HistoryView CurrentHistory => _state.Journal.History.Current;
 
     /// <inheritdoc cref="HistoryView.From"/>
-    internal IEnumerable<ChangeEvent> ListChanges(Revision from, int skip = 0) => _state.Journal.History.From(from, skip);
+    internal IEnumerable<ChangeEvent> ListChanges(Revision from, int skip = 0, Predicate<ChangeEvent>? needsValues = null) =>
+        _state.Journal.History.From(from, skip, needsValues);
 
     /// <inheritdoc cref="BucketView.ReadHistory"/>
     public HistoryPage ReadHistory(Revision from, int maxEvents, List<ChangeEvent> page)

@@ -2,6 +2,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Indexes;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Restores;
+using OrleansStore.Buckets.StateMachine.Changes;
 using OrleansStore.Buckets.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
@@ -16,7 +17,7 @@ internal static class Rehearsal
 
     /// <summary>Whether a transaction touches only single keys, and all of them are in memory.</summary>
     public static bool IsCached(RecordReader records, Transaction transaction) =>
-        HasSingleKeys(transaction) && ListKeys(transaction).All(each => records.IsCached(each.Key));
+        HasSingleKeys(transaction) && ListKeys(transaction, writer: null).All(each => records.IsCached(each.Key));
 
     /// <summary>Plans the reads of a command. If it names all its keys, they are lookups, and otherwise a rehearsal.</summary>
     public static ReadPlan Plan(StateParts state, BucketCommand command)
@@ -32,7 +33,7 @@ internal static class Rehearsal
         if (!(state.Records.NextExpiry <= command.Stamp) && state.Keys.IsCached(key, slots, command.Stamp)
             && (transaction is null || (!state.Documents.Concern(transaction.AllOperations) && HasSingleKeys(transaction))))
         {
-            return transaction is null ? default : PlanLookups(state.Records.Reader, transaction);
+            return transaction is null ? default : PlanLookups(state, transaction);
         }
 
         var copy = state.ForkRecords(withHistory: false);
@@ -50,30 +51,36 @@ internal static class Rehearsal
         && transaction.Guards.All(static guard => guard.Kind != GuardKind.CompareRange) && transaction.AllOperations.All(static step => step.Keys.IsOneKey);
 
     /// <summary>Lists the keys that a transaction names, each with the size of the largest previous record that may be kept for it.</summary>
-    private static IEnumerable<(StoreKey Key, int MaxBytes)> ListKeys(Transaction transaction)
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="writer">Tells the puts for which the head of that record is enough; null if there are none.</param>
+    private static IEnumerable<(StoreKey Key, int MaxBytes, bool TakesHead)> ListKeys(Transaction transaction, RecordWriter? writer)
     {
         foreach (var guard in transaction.Guards)
         {
             if (guard.Kind != GuardKind.Before)
             {
-                yield return (guard.Key, 0);
+                yield return (guard.Key, 0, false);
             }
         }
 
         foreach (var step in transaction.AllOperations)
         {
             var maxBytes = KeptSizeFactor * (RecordHeaderBytes + step.Key.Bytes.Length + step.Value.Length);
-            yield return (step.Key, step.Kind == OperationKind.Put && maxBytes <= StoredItems<ByKey>.MaxRememberedBytes ? maxBytes : 0);
+            yield return step.Kind != OperationKind.Put ? (step.Key, 0, false)
+                : writer?.NeedsOnlyHead(step.Key) == true ? (step.Key, Math.Min(maxBytes, StoredItems<ByKey>.MaxRememberedBytes), true)
+                : (step.Key, maxBytes <= StoredItems<ByKey>.MaxRememberedBytes ? maxBytes : 0, false);
         }
     }
 
     // Lookups need no copy of the state. A copy would make the next write clone a path in each tree.
-    private static ReadPlan PlanLookups(RecordReader records, Transaction transaction)
+    private static ReadPlan PlanLookups(StateParts state, Transaction transaction)
     {
+        // A branch with other steps is evaluated first, which needs whole records.
+        var isPlain = transaction.AllOperations.All(static step => step.Kind is OperationKind.Put or OperationKind.Delete);
         KeyLookups<ByKey>? lookups = null;
-        foreach (var (key, maxBytes) in ListKeys(transaction))
+        foreach (var (key, maxBytes, takesHead) in ListKeys(transaction, isPlain ? state.Writer : null))
         {
-            records.LookAhead(key, maxBytes, ref lookups);
+            state.Records.Reader.LookAhead(key, maxBytes, takesHead, ref lookups);
         }
 
         return lookups is null ? default : new ReadPlan(lookups.MissingCount > 0 ? lookups.ReadMissing : null, lookups.MissingCount, lookups);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
@@ -34,6 +35,9 @@ internal sealed record StateFlush(StateTables Source, BucketView View, Revision 
             .Concat(View.Keys.ByText.ListChanges(buffer))
             .Concat(View.Keys.ByTime.ListChanges(buffer))
             .Concat(HistoryEntries.ListChanges(View.History, Begun, IsComplete, buffer));
-        return new TableFlush(Basis, changes, ExpectedBytes, View.Totals.LiveBytes, HistoryEntries.FloorsOf(View.History.Compacted));
+        return new TableFlush(Basis, changes, ExpectedBytes, View.Totals.LiveBytes, HistoryEntries.FloorsOf(View.History.Compacted))
+        {
+            FindParts = RecordParts.FinderFor(View.FeatureLevel, View.History.Compacted),
+        };
     }
 }

@@ -94,6 +94,13 @@ internal sealed class LayeredTree<TKey>
         FlushableBytes += BytesOf(item);
     }
 
+    /// <summary>Replaces an item that is known to be only in tables. It reads no table.</summary>
+    public void ReplaceStored(byte[] item)
+    {
+        Hide(TKey.Of(item).ToArray());
+        Add(item);
+    }
+
     /// <inheritdoc cref="ByteTree{TKey}.Remove"/>
     public byte[]? Remove(ReadOnlySpan<byte> key) => RemoveResident(key) ?? RemoveStored(key);
 

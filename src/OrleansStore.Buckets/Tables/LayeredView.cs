@@ -43,10 +43,14 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
     public int StoredCount => stored is null ? 0 : stored.Count - hidden.Count;
 
     /// <summary>The item with this key; null if there is none.</summary>
-    public byte[]? Find(ReadOnlySpan<byte> key) => resident.Find(key) is { } item ? Complete(item) : FindStored(key);
+    public byte[]? Find(ReadOnlySpan<byte> key) => FindResident(key) ?? FindStored(key);
+
+    /// <summary>The item with this key, if it is in memory.</summary>
+    public byte[]? FindResident(ReadOnlySpan<byte> key) => resident.Find(key) is { } item ? Complete(item) : null;
 
     /// <summary>The item with this key, if it is only in tables.</summary>
-    public byte[]? FindStored(ReadOnlySpan<byte> key) => Hides(key) ? null : stored?.Find(key);
+    /// <inheritdoc cref="StoredItems{TKey}.Find"/>
+    public byte[]? FindStored(ReadOnlySpan<byte> key, EntryDecoder? decodeHead = null) => Hides(key) ? null : stored?.Find(key, decodeHead);
 
     /// <summary>Whether the tables have an outdated item with this key.</summary>
     public bool Hides(ReadOnlySpan<byte> key) => hidden.Count > 0 && hidden.Find(key) is not null;
@@ -55,11 +59,11 @@ internal readonly struct LayeredView<TKey>(TreeView<TKey> resident, TreeView<Who
     public bool IsCached(ReadOnlySpan<byte> key) => stored is null || resident.Find(key) is not null || Hides(key) || stored.IsCached(key);
 
     /// <summary>As <see cref="KeyLookups{TKey}.Add"/>, if only the tables can have the key. The first such key creates the lookups.</summary>
-    public void LookAhead(ReadOnlySpan<byte> key, int maxBytes, ref KeyLookups<TKey>? lookups)
+    public void LookAhead(ReadOnlySpan<byte> key, int maxBytes, EntryDecoder? decodeHead, ref KeyLookups<TKey>? lookups)
     {
         if (stored is not null && resident.Find(key) is null && !Hides(key))
         {
-            (lookups ??= new KeyLookups<TKey>(stored)).Add(key.ToArray(), maxBytes);
+            (lookups ??= new KeyLookups<TKey>(stored)).Add(key.ToArray(), maxBytes, decodeHead);
         }
     }
 

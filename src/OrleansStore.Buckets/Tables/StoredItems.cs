@@ -63,14 +63,16 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
     /// <summary>Returns an item as the tables have it, without regard to sweeps; null if they have none.</summary>
     public static byte[]? Read(ITableSet source, ReadOnlySpan<byte> key) => source.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode);
 
-    public byte[]? Find(ReadOnlySpan<byte> key)
+    /// <param name="key">The key.</param>
+    /// <param name="decodeHead">If given, the result may be what it makes of an outline, so that a separated value need not be read.</param>
+    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder? decodeHead = null)
     {
         if (count == 0 || key.SequenceEqual(_lastMissingKey))
         {
             return null;
         }
 
-        if (_lookedUp is { } lookups && lookups.TryFind(key, out var known))
+        if (_lookedUp is { } lookups && lookups.TryFind(key, takesHead: decodeHead is not null, out var known))
         {
             return known;
         }
@@ -80,12 +82,12 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
             return last;
         }
 
-        var item = ApplySweeps(Read(tables, key));
+        var item = FindToKeep(key, maxBytes: 0, decodeHead);
         if (item is null)
         {
             _lastMissingKey = key.ToArray();
         }
-        else if (item.Length <= MaxRememberedBytes)
+        else if (decodeHead is null && item.Length <= MaxRememberedBytes)
         {
             _lastFound = item;
         }
@@ -94,14 +96,14 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
     }
 
     /// <summary>As <see cref="Find"/>, for a caller that keeps an item up to a size until it replaces it.</summary>
-    public byte[]? FindToKeep(ReadOnlySpan<byte> key, int maxBytes) =>
-        ApplySweeps(tables.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode, maxBytes));
+    public byte[]? FindToKeep(ReadOnlySpan<byte> key, int maxBytes, EntryDecoder? decodeHead) =>
+        ApplySweeps(tables.Find(InSection(key, stackalloc byte[1 + key.Length]), Decode, maxBytes, UnlessSwept(decodeHead)));
 
     /// <summary>As <see cref="Find"/>, but returns false instead of reading from storage.</summary>
-    public bool TryFindCached(ReadOnlySpan<byte> key, out byte[]? item)
+    public bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decodeHead, out byte[]? item)
     {
         item = null;
-        var isCached = count == 0 || tables.TryFindCached(InSection(key, stackalloc byte[1 + key.Length]), Decode, out item);
+        var isCached = count == 0 || tables.TryFindCached(InSection(key, stackalloc byte[1 + key.Length]), Decode, out item, UnlessSwept(decodeHead));
         item = ApplySweeps(item);
         return isCached;
     }
@@ -129,6 +131,9 @@ internal sealed class StoredItems<TKey>(ITableSet tables, int count, ImmutableAr
 
     /// <summary>As <see cref="Seek"/>, for the keys below an end in descending order.</summary>
     public ITableCursor SeekBelow(ReadOnlySpan<byte> end) => tables.SeekBelow(InSection(end, stackalloc byte[1 + end.Length]));
+
+    // A record that a sweep has changed cannot be read from the tables again.
+    private EntryDecoder? UnlessSwept(EntryDecoder? decodeHead) => sweeps.IsEmpty ? decodeHead : null;
 
     private static Span<byte> InSection(ReadOnlySpan<byte> key, Span<byte> buffer)
     {

@@ -70,7 +70,8 @@ public sealed class LocalFileSystem : IFileSystem, IAllocatingFileSystem
     /// <inheritdoc/>
     public ValueTask<IAsyncDisposable> LockAsync(string path) => ValueTask.FromResult<IAsyncDisposable>(LocalFolderLock.Take(path));
 
-    IBlockingFile IBlockingFileSystem.OpenBlocking(string path) => Open(path, FileOpenMode.Read);
+    // Scans read ahead by themselves. The kernel would also do so for single lookups, whenever the pages before them are cached.
+    IBlockingFile IBlockingFileSystem.OpenBlocking(string path) => Open(path, FileOpenMode.Read, FileOptions.RandomAccess);
 
     long IAllocatingFileSystem.MeasureAllocation(string path) => LengthOf(path);
 
@@ -91,7 +92,7 @@ public sealed class LocalFileSystem : IFileSystem, IAllocatingFileSystem
 
     private static long LengthOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 
-    private static LocalFile Open(string path, FileOpenMode mode)
+    private static LocalFile Open(string path, FileOpenMode mode, FileOptions readOptions = FileOptions.None)
     {
         // The data folder's lock keeps other processes out; sharing lets this one read a file while it is written, renamed or deleted.
         const FileShare Share = FileShare.ReadWrite | FileShare.Delete;
@@ -99,7 +100,7 @@ public sealed class LocalFileSystem : IFileSystem, IAllocatingFileSystem
         {
             var handle = mode switch
             {
-                FileOpenMode.Read => File.OpenHandle(path, FileMode.Open, FileAccess.Read, Share),
+                FileOpenMode.Read => File.OpenHandle(path, FileMode.Open, FileAccess.Read, Share, readOptions),
                 FileOpenMode.ReadWrite => File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, Share),
                 FileOpenMode.Create => File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, Share),
                 _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, "The mode is not a valid way to open a file."),

@@ -6,7 +6,7 @@ namespace OrleansStore.Storage.Tables;
 /// <summary>The sorted tables of all buckets of a silo. Safe for concurrent use. Calls run on the caller's scheduler, and may block it.</summary>
 /// <remarks>
 /// A table leads from one mark to another, and a set is a chain of tables from 0 to its mark. A table stays on disk while a pinned set or the newest snapshot
-/// of its bucket needs it. That snapshot is the only commit point.
+/// of its bucket needs it, for its entries or for the separated values that it holds. That snapshot is the only commit point.
 /// </remarks>
 internal interface ITableStore
 {

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Tables.Format;
 using OrleansStore.Storage.Tables.Reading;
@@ -7,8 +8,9 @@ namespace OrleansStore.Storage.Tables;
 
 /// <summary>Tracks the tables of a silo, their pins and the running jobs, and decides what to merge and delete. It does no IO, and is thread-safe.</summary>
 /// <param name="context">The objects that the tables share.</param>
+/// <param name="options">The limits of tables.</param>
 /// <param name="onWorkDue">Called outside the lock when there may be something new to merge or delete.</param>
-internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
+internal sealed class TableCatalog(ReadContext context, TableOptions options, Action onWorkDue)
 {
     // Only one merge above this size runs at a time, so that the other worker can keep the chains short.
     private const long LargeMergeBytes = 64 << 20;
@@ -63,9 +65,9 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
 
     public List<Table> ListTables() => Locked(() => _buckets.Values.SelectMany(static bucket => bucket.Tables.Concat(bucket.Garbage)).ToList());
 
-    /// <summary>Returns the uncompressed size of the largest committed chain, or null if no bucket has had tables.</summary>
+    /// <summary>Returns the uncompressed size of the largest committed chain with its sources, or null if no bucket has had tables.</summary>
     public long? LargestBucketBytes() =>
-        Locked(() => _buckets.Values.Max(static bucket => (long?)bucket.Committed.Sum(static table => table.UncompressedBytes)));
+        Locked(() => _buckets.Values.Max(static bucket => (long?)bucket.CommittedWithSources.Sum(static table => table.UncompressedBytes)));
 
     public int CountPendingMerges() => Locked(() =>
         _buckets.Values.Count(static bucket => bucket.Merging.Count > 0 || bucket.ChooseMerge(bucket.Committed, TableSpace.Unlimited) is not null));
@@ -110,14 +112,22 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
     public bool Review(Table table)
     {
         var matters = false;
-        Change(table.Name.Bucket, bucket => (bucket.MayHaveGarbage, matters) = (true, bucket.Matters(table)));
+        Change(table.Name.Bucket, bucket =>
+        {
+            if (!table.Values.Sources.IsEmpty)
+            {
+                bucket.Change(added: [], removed: []);
+            }
+
+            (bucket.MayHaveGarbage, matters) = (true, bucket.Matters(table));
+        });
         return matters;
     }
 
     public TableJob StartFlush(BucketId id, ulong basis, long expectedBytes) => Locked(() =>
     {
         var number = ++GetOrAdd(id).LastNumber;
-        return Start(new TableName(id, basis, number, number), expectedBytes, inputs: []);
+        return Start(new TableName(id, basis, number, number), expectedBytes, inputs: [], FrozenSet<ulong>.Empty);
     });
 
     /// <summary>Starts the merge of the longest chain that is due, or, if space is short, the one that frees the most.</summary>
@@ -140,7 +150,7 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
                 }
             }
 
-            return best.Chain is null ? null : StartMerge(best.Chain[best.Choice.First..], best.Choice.ExpectedBytes);
+            return best.Chain is null ? null : StartMerge(best.Chain, best.Choice);
         }
     }
 
@@ -148,17 +158,25 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
     {
         var bucket = _buckets[set.Bucket];
         return bucket.ChainTo(set.Mark) is { Length: >= MergePolicy.LongChain } chain && bucket.ChooseMerge(chain, TableSpace.Unlimited) is { } choice
-            ? StartMerge(chain[choice.First..], choice.ExpectedBytes)
+            ? StartMerge(chain, choice)
             : null;
     });
 
-    /// <summary>Starts to copy a table that does not have the current key.</summary>
+    /// <summary>Starts to copy a table if it or one of its sources does not have the current key. The copy empties those sources.</summary>
     public TableJob? StartRewrite(uint currentKeyId) => Locked(() =>
     {
-        var free = _buckets.Values.SelectMany(static bucket => bucket.Current.Except(bucket.Merging));
-        return free.FirstOrDefault(table => table.IsSound && table.KeyId != currentKeyId) is { } outdated
-            ? StartMerge([outdated], outdated.UncompressedBytes)
-            : null;
+        foreach (var table in _buckets.Values.SelectMany(static bucket => bucket.Current.Except(bucket.Merging)))
+        {
+            HashSet<ulong> outdated = [.. Table.WithSources([table]).Where(each => each.KeyId != currentKeyId).Select(static each => each.Name.Number)];
+            if (outdated.Count > 0 && BucketTables.IsSound([table]))
+            {
+                var movedBytes = table.Values.Sources.Where(source => outdated.Contains(source.Table)).Sum(static source => source.Length);
+                var expectedBytes = table.UncompressedBytes - table.Values.HeldUncompressedBytes + movedBytes;
+                return StartMerge([table], new MergePolicy.Choice(First: 0, expectedBytes, FreedBytes: 0) { Emptied = outdated });
+            }
+        }
+
+        return null;
     });
 
     /// <summary>Ends a job. Its table is durable, or null if the job has failed.</summary>
@@ -201,17 +219,18 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
 
     public void NoteDeleted(Table table) => Locked(() => _buckets[table.Name.Bucket].Garbage.Remove(table));
 
-    private TableJob StartMerge(Table[] inputs, long expectedBytes)
+    private TableJob StartMerge(Table[] chain, MergePolicy.Choice choice)
     {
+        var inputs = chain[choice.First..];
         var bucket = _buckets[inputs[0].Name.Bucket];
         bucket.Merging.AddRange(inputs);
-        return Start(inputs[0].Name with { To = inputs[^1].Name.To, Number = ++bucket.LastNumber }, expectedBytes, inputs);
+        return Start(inputs[0].Name with { To = inputs[^1].Name.To, Number = ++bucket.LastNumber }, choice.ExpectedBytes, inputs, choice.Emptied);
     }
 
-    private TableJob Start(TableName name, long expectedBytes, Table[] inputs)
+    private TableJob Start(TableName name, long expectedBytes, Table[] inputs, IReadOnlySet<ulong> emptied)
     {
         // The key is chosen under the lock. A count that starts after a rotation therefore includes every job with an older key.
-        _jobs.Add(new TableJob(name, context.Keyring?.State.Current, expectedBytes, inputs));
+        _jobs.Add(new TableJob(name, context.Keyring?.State.Current, expectedBytes, inputs) { Emptied = emptied });
         return _jobs[^1];
     }
 
@@ -219,7 +238,7 @@ internal sealed class TableCatalog(ReadContext context, Action onWorkDue)
     {
         if (!_buckets.TryGetValue(id, out var bucket))
         {
-            _buckets[id] = bucket = new BucketTables();
+            _buckets[id] = bucket = new BucketTables(options);
             bucket.Commit(0);
         }
 

@@ -7,7 +7,10 @@ namespace OrleansStore.Storage.Tables;
 /// <summary>The limits of tables, which only tests change.</summary>
 /// <param name="BlockBytes">The stored size of a block, at most 4 KiB.</param>
 /// <param name="MaxOpenFiles">The number of files that stay open between reads, unless they are files of the operating system.</param>
-internal sealed record TableOptions(int BlockBytes = TableBuilder.MaxBlockBytes, int MaxOpenFiles = TableOptions.MostOpenFiles)
+/// <param name="MinSeparatedBytes">The size from which a value is stored apart from its entries.</param>
+/// <param name="MinSourceBytes">A merge copies the values of a table that has fewer bytes of them in use.</param>
+internal sealed record TableOptions(
+    int BlockBytes = TableBuilder.MaxBlockBytes, int MaxOpenFiles = TableOptions.MostOpenFiles, int MinSeparatedBytes = 512, int MinSourceBytes = 2 << 20)
 {
     private const int MostOpenFiles = 1024;
 

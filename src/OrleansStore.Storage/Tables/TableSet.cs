@@ -18,9 +18,11 @@ internal sealed class TableSet(TableCatalog catalog, ReadMeter meter, Table[] ch
 
     public bool IsSlow => meter.IsSlow;
 
-    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode, int maxKeptBytes = 0) => TableLookup.Find(chain, key, decode, maxKeptBytes);
+    public byte[]? Find(ReadOnlySpan<byte> key, EntryDecoder decode, int maxKeptBytes = 0, EntryDecoder? decodeOutline = null) =>
+        TableLookup.TryFind(chain, key, new(decode, decodeOutline, MayRead: true, maxKeptBytes), out var entry) ? entry : null;
 
-    public bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry) => TableLookup.TryFindCached(chain, key, decode, out entry);
+    public bool TryFindCached(ReadOnlySpan<byte> key, EntryDecoder? decode, out byte[]? entry, EntryDecoder? decodeOutline = null) =>
+        TableLookup.TryFind(chain, key, new(decode, decodeOutline, MayRead: false, MaxKeptBytes: 0), out entry);
 
     public ITableCursor Seek(ReadOnlySpan<byte> start) => new MergingCursor(chain, start, isBackground: false);
 

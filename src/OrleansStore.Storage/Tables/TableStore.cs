@@ -10,7 +10,10 @@ namespace OrleansStore.Storage.Tables;
 /// <summary>Carries out the decisions of a <see cref="TableCatalog"/> on a medium.</summary>
 internal sealed class TableStore : ITableStore
 {
-    private const int ScrubStepBytes = 64 << 10;
+    // A flush or a merge finds shared values with a part of the memory that the cache has, within these bounds.
+    private const int SharingDivisor = 8;
+    private const long MinSharingBytes = 1 << 20;
+    private const long MaxSharingBytes = 32 << 20;
 
     private readonly ITableMedium _medium;
     private readonly TableOptions _options;
@@ -23,7 +26,7 @@ internal sealed class TableStore : ITableStore
     {
         (_medium, _options) = (medium, options);
         _context = new ReadContext(owner, keyring, new BlockCache(), files ?? new OpenFiles(options.MaxOpenFiles), new ReadMeter(time), OnDamage);
-        Catalog = new TableCatalog(_context, () => WorkDue?.Invoke());
+        Catalog = new TableCatalog(_context, options, () => WorkDue?.Invoke());
     }
 
     public event Action? WorkDue;
@@ -63,7 +66,7 @@ internal sealed class TableStore : ITableStore
         }
     }
 
-    public long BytesOf(BucketId bucket) => Catalog.CommittedOf(bucket).Chain.Sum(static table => table.UncompressedBytes);
+    public long BytesOf(BucketId bucket) => Table.WithSources(Catalog.CommittedOf(bucket).Chain).Sum(static table => table.UncompressedBytes);
 
     /// <inheritdoc cref="TableCatalog.Attach"/>
     public void Attach(BucketId id, IEnumerable<TableName> listed, ulong? mark, ulong lastNumber) =>
@@ -89,30 +92,35 @@ internal sealed class TableStore : ITableStore
     public ValueTask<TablePin> OpenAsync(SnapshotDescriptor snapshot)
     {
         var (bucket, mark) = (snapshot.Bucket, snapshot.TableMark);
-        var pin = Catalog.TryPin(bucket, mark) ?? throw (Catalog.CommittedOf(bucket).Mark == mark ? (Exception)ReportGap(bucket, mark) : Gone(bucket));
-        try
+
+        // Loading a table can reveal that one of its sources is missing. The next pin then has another chain, or none.
+        while (true)
         {
+            using var pin = Catalog.TryPin(bucket, mark)
+                ?? throw (Catalog.CommittedOf(bucket).Mark == mark ? (Exception)ReportGap(bucket, mark) : Gone(bucket));
             var set = (TableSet)pin.Tables;
-            Array.ForEach(set.Chain, static table => table.Load());
-            Catalog.Review(set.Chain[^1]);
-            return new(pin);
-        }
-        catch (Exception failure)
-        {
-            pin.Dispose();
-            if (failure is CorruptionException && Catalog.CommittedOf(bucket).Mark != mark)
+            try
+            {
+                Array.ForEach(set.Chain, Load);
+                Array.ForEach(Table.WithSources(set.Chain), Load);
+            }
+            catch (CorruptionException) when (Catalog.CommittedOf(bucket).Mark != mark)
             {
                 throw Gone(bucket);
             }
 
-            throw;
+            if (Array.TrueForAll(set.Chain, static table => table.HasAllSources))
+            {
+                Catalog.Review(set.Chain[^1]);
+                return new(set.TryPin()!);
+            }
         }
     }
 
     public async ValueTask<TablePin> FlushAsync(BucketId bucket, TableFlush flush, CancellationToken cancellationToken, SpaceUse use = SpaceUse.Snapshot)
     {
         var job = Catalog.StartFlush(bucket, flush.Basis is null ? 0 : MarkOf(flush.Basis, bucket), flush.ExpectedBytes);
-        return await RunAsync(job, use, writer => writer.FlushAsync(flush), cancellationToken) ?? throw Gone(bucket);
+        return await RunAsync(job, use, writer => writer.FlushAsync(flush, _options.MinSeparatedBytes), cancellationToken) ?? throw Gone(bucket);
     }
 
     public ValueTask<ISnapshotWriter> CreateSnapshotAsync(
@@ -164,7 +172,7 @@ internal sealed class TableStore : ITableStore
 
         foreach (var bucket in Catalog.ListBuckets())
         {
-            if (Array.Find(FindChain(bucket), static table => table.Damage is not null)?.Damage is { } damage)
+            if (Array.Find(FindTables(bucket), static table => table.Damage is not null)?.Damage is { } damage)
             {
                 Damaged?.Invoke(bucket, damage);
             }
@@ -176,14 +184,14 @@ internal sealed class TableStore : ITableStore
     {
         foreach (var bucket in Catalog.ListBuckets())
         {
-            foreach (var table in FindChain(bucket))
+            foreach (var table in FindTables(bucket))
             {
                 try
                 {
-                    await VerifyAsync(table, pace);
+                    await TableVerifier.VerifyAsync(table, pace);
                 }
                 catch (Exception failure) when (
-                    failure == table.Damage || (failure is StoreException && !Catalog.CommittedOf(bucket).Chain.Contains(table)))
+                    failure == table.Damage || (failure is StoreException && !Table.WithSources(Catalog.CommittedOf(bucket).Chain).Contains(table)))
                 {
                     // The table has reported its damage, or it was merged away. A scrub takes no pin, because it is slow and would hold on to dead space.
                 }
@@ -206,27 +214,17 @@ internal sealed class TableStore : ITableStore
 
     private static StoreException Gone(BucketId bucket) => new(ErrorCode.NotFound, $"The tables of bucket {bucket} were replaced.", isTransient: true);
 
-    private static async Task VerifyAsync(Table table, ScrubPace pace)
-    {
-        table.VerifyHead();
-        var bytes = 0L;
-        foreach (var section in table.Root.Sections)
-        {
-            using var cursor = new MergingCursor([table], section.FirstKey, isBackground: true);
-            while (cursor.MoveNext())
-            {
-                if ((bytes += cursor.Key.Length + cursor.Value.Length) >= ScrubStepBytes)
-                {
-                    await pace(bytes);
-                    bytes = 0;
-                }
-            }
-        }
-
-        await pace(bytes);
-    }
-
     private Table CreateTable(TableName name) => new(_context, name, $"{_medium.LocationOf(name.Bucket)}/{name.FileName}", () => _medium.Open(name));
+
+    private void Load(Table table)
+    {
+        var wasSound = table.IsSound;
+        table.Load();
+        if (!wasSound || !table.HasAllSources)
+        {
+            Catalog.Review(table);
+        }
+    }
 
     private void LoadAll()
     {
@@ -234,8 +232,7 @@ internal sealed class TableStore : ITableStore
         {
             try
             {
-                table.Load();
-                Catalog.Review(table);
+                Load(table);
             }
             catch (Exception failure) when (failure is CorruptionException or StoreException { IsTransient: true })
             {
@@ -293,7 +290,7 @@ internal sealed class TableStore : ITableStore
 
     private async ValueTask MergeAsync(TableJob job, SpaceUse use, CancellationToken cancellationToken)
     {
-        await RunAsync(job, use, writer => writer.MergeAsync(job.Inputs), cancellationToken);
+        await RunAsync(job, use, writer => writer.MergeAsync(job.Inputs, job.Emptied), cancellationToken);
         Replaced?.Invoke(job.Name.Bucket);
     }
 
@@ -306,7 +303,9 @@ internal sealed class TableStore : ITableStore
             await using var output = await _medium.CreateAsync(job.Name, job.ExpectedBytes, use);
             var seal = BlockSeal.Create(_context.Owner, job.Name, job.Key);
             using var builder = new TableBuilder(seal, _options.BlockBytes, Compresses(job.Name.Bucket));
-            var root = await write(new TableWriter(table, builder, output, cancellationToken));
+            var sharingBytes = Math.Clamp(CacheBytes / SharingDivisor, MinSharingBytes, MaxSharingBytes);
+            using var writer = new TableWriter(table, builder, output, sharingBytes, cancellationToken);
+            var root = await write(writer);
             table.Load(root, seal, builder.Length);
         }
         catch
@@ -327,8 +326,8 @@ internal sealed class TableStore : ITableStore
         }
     }
 
-    /// <summary>Returns the tables of a bucket's newest snapshot. If one is missing, it reports that and returns none.</summary>
-    private Table[] FindChain(BucketId bucket)
+    /// <summary>Returns the tables of a bucket's newest snapshot, with their sources. If one is missing, it reports that and returns none.</summary>
+    private Table[] FindTables(BucketId bucket)
     {
         var (mark, chain) = Catalog.CommittedOf(bucket);
         if (mark > 0 && chain.Length == 0)
@@ -336,7 +335,7 @@ internal sealed class TableStore : ITableStore
             ReportGap(bucket, mark.Value);
         }
 
-        return chain;
+        return Table.WithSources(chain);
     }
 
     private CorruptionException ReportGap(BucketId bucket, ulong mark)

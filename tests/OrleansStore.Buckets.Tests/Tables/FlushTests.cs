@@ -1,6 +1,8 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.Replicas.LocalState;
 using OrleansStore.Buckets.Replicas.Tables;
 using OrleansStore.Buckets.Snapshots;
 using OrleansStore.Buckets.Splits;
@@ -151,6 +153,79 @@ public sealed class FlushTests
         }
     });
 
+    [Fact, Trait("Category", "Property")]
+    public void HeadsOfPreviousRecords_NeverShowInAResult() => Seeds.ForEach(10, seed =>
+    {
+        var (random, limits) = (new TestRandom(seed), BucketLimits.Default with { MaxHistoryEvents = seed % 2 == 0 ? 30 : 1000 });
+        var (expected, state, flush) = (Fill(200, limits, FeatureLevels.Supported), Fill(200, limits, FeatureLevels.Supported), default(StateFlush));
+        Complete(state.BeginFlush()).LoadBytes = random.Below(3) * 400;
+        for (var i = 0; i < 200; i++)
+        {
+            var transaction = random.Chance(10) ? NextBulkChange(random) : new([], [.. Enumerable.Range(0, 1 + random.Below(3)).Select(NextPut)]);
+            var command = new TransactionCommand(Start + TimeSpan.FromMilliseconds(20 * i), default, transaction);
+            var plan = state.PlanReads(CommandCodec.Encode(command));
+            plan.Read?.Invoke();
+            plan.Lookups?.Offer();
+            Assert.Equal(Describe(expected, expected.Apply(command)), Describe(state, state.Apply(command)));
+            if (random.Chance(8))
+            {
+                _ = flush is not null && random.Chance(80) ? Complete(flush) : null;
+                flush = state.BeginFlush();
+            }
+
+            if (i == 150)
+            {
+                Array.ForEach([expected, state], each => each.KeepEvicted(Start, long.MaxValue));
+            }
+
+            if (random.Chance(10))
+            {
+                Assert.Equal(HashHalves(expected), HashHalves(state, parentKeepsTables: random.Chance(50)));
+                Assert.Equal(Encode(expected.TakeView()), Encode(state.TakeView()));
+                var revision = new Revision(expected.Revision.Value - (ulong)random.Below(60));
+                Assert.Equal(Read(expected, revision), Read(state.Freeze(), revision));
+                var range = NextRange(random);
+                Assert.Equal(Watch(expected, revision, range), Watch(state, revision, range));
+            }
+        }
+
+        Operation NextPut(int step) => Operation.Put(
+            Make.Key($"{(3 * random.Below(70)) + step}"), Enumerable.Repeat((byte)random.Below(256), random.Below(40)).ToArray(),
+            expiry: random.Chance(20) ? Expiry.After(TimeSpan.FromSeconds(2)) : default);
+
+        static IEnumerable<string> Watch(BucketState state, Revision from, KeyRange range) =>
+            HistoryReader.Read(state, default, new HistoryRequest(range, from, Waits: false, MonotonicTime.Never)).Changes
+                .SelectMany(static revision => revision.Changes).Select(static change => $"{change.Key} {ValueOf(change.Record)} {ValueOf(change.Previous)}");
+
+        static string ValueOf(StoreRecord? record) => Convert.ToHexString((record?.Value ?? default).Span);
+    });
+
+    [Fact, Trait("Category", "Unit")]
+    public void SeparatedValues_AreReadOnlyForThoseWhoGetThem()
+    {
+        var state = Fill(100, level: FeatureLevels.Supported);
+        var (first, before) = (Complete(state.BeginFlush()), state.Revision);
+        Array.ForEach([.. Enumerable.Range(0, 100)], number => Put(state, $"{number}"));
+        var second = Complete(state.BeginFlush());
+        Assert.Equal((0, 0), (first.ValueReads, second.ValueReads));
+
+        var key = KeyRange.Of(Make.Key("7"));
+        var change = HistoryReader.Read(state, default, new HistoryRequest(key, before.Next, Waits: false, MonotonicTime.Never)).Changes.Single().Changes[0];
+        Assert.Equal((100, 100, 1), (change.Record!.Value.Length, change.Previous!.Value.Length, second.ValueReads));
+
+        List<PackedRecord> page = [];
+        state.ReadPage(new ScanRequest(key.Namespace, default, key.Start, key.End).WithMoment(ReadMoment.At(before)), page);
+        Assert.Equal((1UL, 100), (page.Single().Version, page.Single().ValueBytes));
+        Assert.InRange(second.ValueReads, 2, 3);
+    }
+
+    [Fact, Trait("Category", "Unit")]
+    public void Values_StayInline_WhileAnEarlierReleaseMayReturn()
+    {
+        Assert.Null(Fill(1, level: FeatureLevels.Oldest).BeginFlush().ToTableFlush().FindParts);
+        Assert.NotNull(Fill(1, level: FeatureLevels.SeparatedValues).BeginFlush().ToTableFlush().FindParts);
+    }
+
     [Fact, Trait("Category", "Unit")]
     public void EvictedRun_KeepsItsTables_UntilItExpires()
     {
@@ -295,7 +370,7 @@ public sealed class FlushTests
     {
         var result = applied.Write ?? applied.Vote?.Result ?? applied.Outcome?.Result;
         var events = applied.Events.ToArray().SelectMany(static slot => slot.Run?.Read() ?? [slot]).OrderBy(static change => change.IsSilent)
-            .Select(static change => $"{change.Kind} {Hex(change.Record)} {Hex(change.Previous)}");
+            .Select(change => $"{change.Kind} {Hex(change.Record)} {Hex(change.Complete(state.Tables.Current).Previous)}");
         return $"{(result?.Ordered is null ? AnswerText.Of(result) : OrderedText.Of(result))} {string.Join(',', events)} {state.NextDueTime} "
             + Convert.ToHexString(state.Tables.Totals.Encode());
     }
@@ -313,10 +388,10 @@ public sealed class FlushTests
 
     private static string Hex(PackedRecord record) => Convert.ToHexString(record.Bytes.Span);
 
-    private static BucketState Fill(int count, BucketLimits? limits = null)
+    private static BucketState Fill(int count, BucketLimits? limits = null, ushort level = FeatureLevels.Tables)
     {
         var state = BucketState.Create(limits ?? BucketLimits.Default);
-        state.Apply(new RaiseFeatureLevelCommand(Start, FeatureLevels.Tables));
+        state.Apply(new RaiseFeatureLevelCommand(Start, level));
         for (var i = 0; i < count; i++)
         {
             Put(state, $"{i}");

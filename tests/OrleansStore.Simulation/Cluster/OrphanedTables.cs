@@ -27,10 +27,10 @@ internal static class OrphanedTables
             ?? (silo.Storage.Account is { OpenBytes: not 0 and var bytes } ? $"{bytes} bytes of disk space are still reserved" : null);
 
         // A loaded replica can have another mark than the snapshot. For example, it does not install a received snapshot whose entries it has.
-        IEnumerable<Table> ListNeeded(BucketId bucket)
+        Table[] ListNeeded(BucketId bucket)
         {
             var (mark, chain) = catalog.CommittedOf(bucket);
-            return silo.ViewOf(bucket)?.History.Tables is TableSet live && live.Mark != mark ? chain.Concat(live.Chain) : chain;
+            return Table.WithSources(silo.ViewOf(bucket)?.History.Tables is TableSet live && live.Mark != mark ? [.. chain, .. live.Chain] : chain);
         }
     }
 }

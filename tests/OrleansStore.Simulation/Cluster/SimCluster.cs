@@ -275,6 +275,7 @@ internal sealed class SimCluster : IDisposable
         {
             SegmentBytes = 16_384, MinRetainedBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096,
             MinReserveBytes = Faults.MinReserveBytes,
+            Tables = Faults.Seed % 11 < 3 ? new() : new(MinSeparatedBytes: 4 << (int)(Faults.Seed % 11 % 4), MinSourceBytes: 64 << (int)(Faults.Seed % 13 % 6)),
         },
     };
 }

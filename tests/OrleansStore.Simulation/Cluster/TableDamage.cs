@@ -1,5 +1,6 @@
 using OrleansStore.Storage.Snapshots;
 using OrleansStore.Storage.Tables;
+using OrleansStore.Storage.Tables.Reading;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Simulation.Cluster;
@@ -17,7 +18,7 @@ internal sealed record TableDamage(BucketId Bucket, string Path, bool IsMissing,
 
         // While a flush or a merge runs, the next start may choose other tables.
         var buckets = catalog.ListTables().GroupBy(static table => table.Name.Bucket)
-            .Where(tables => silo.Placement.Contains(tables.Key) && tables.Count() == catalog.CommittedOf(tables.Key).Chain.Length
+            .Where(tables => silo.Placement.Contains(tables.Key) && tables.Count() == Table.WithSources(catalog.CommittedOf(tables.Key).Chain).Length
                 && tables.Count() == datacenter.Disk.Files().Count(file => IsOf(tables.Key, file.Path, ".table")))
             .OrderBy(tables => silo.IsAwake(tables.Key)).ThenBy(static tables => tables.Key.Packed).ToList();
         if (buckets.Count == 0)

@@ -3,6 +3,7 @@ using System.Text;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Storage.Tables;
+using OrleansStore.Storage.Tables.Reading;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Tables;
 using Content = System.Collections.Immutable.ImmutableSortedDictionary<string, byte[]>;
@@ -10,7 +11,9 @@ using Content = System.Collections.Immutable.ImmutableSortedDictionary<string, b
 namespace OrleansStore.Storage.Tests.Tables;
 
 /// <summary>Uses tables as a replica does, and keeps the expected content of every snapshot. Each character of a key stands for one byte.</summary>
-internal sealed class ModelBucket(ulong seed)
+/// <param name="seed">The seed of its changes.</param>
+/// <param name="separates">Whether values are separated from their second byte on. Some then end with the value of another key, as events do.</param>
+internal sealed class ModelBucket(ulong seed, bool separates = false)
 {
     public static readonly BucketId Id = new(7, 0);
 
@@ -18,6 +21,7 @@ internal sealed class ModelBucket(ulong seed)
 
     private readonly Prng _random = new(seed);
     private readonly List<Content> _contentByIndex = [ImmutableSortedDictionary.Create<string, byte[]>(StringComparer.Ordinal)];
+    private readonly Dictionary<byte[], (string Key, int Length)> _endings = new(ReferenceEqualityComparer.Instance);
     private TablePin? _set;
 
     public ITableStore Store { get; private set; } = null!;
@@ -32,6 +36,9 @@ internal sealed class ModelBucket(ulong seed)
     public List<CorruptionException> Damage { get; } = [];
 
     public int ChainLength => ((TableSet?)_set?.Tables)?.Chain.Length ?? 0;
+
+    /// <summary>The number of tables that the set needs, including the sources of its values.</summary>
+    public int NeededTables => Table.WithSources(((TableSet?)_set?.Tables)?.Chain ?? []).Length;
 
     public static string KeyOf(int number) => $"r{number:D6}";
 
@@ -65,7 +72,15 @@ internal sealed class ModelBucket(ulong seed)
 
     /// <summary>Returns puts and removals. A removal has no value.</summary>
     public List<(string Key, byte[]? Value)> RandomChanges(int count) =>
-        [.. Enumerable.Range(0, count).Select(_ => (RandomKey(), _random.Chance(30) ? null : _random.NextBytes(_random.Next(_random.Chance(3) ? 600 : 40))))];
+        [.. Enumerable.Range(0, count).Select(_ => (RandomKey(), _random.Chance(30) ? null : RandomValue()))];
+
+    /// <summary>Returns a value that ends with a value of another key. A flush names that key's entry as the origin of the end.</summary>
+    public byte[] EndWith(byte[] start, string key, byte[] ending)
+    {
+        byte[] value = [.. start, .. ending];
+        _endings[value] = (key, ending.Length);
+        return value;
+    }
 
     /// <summary>Writes a table, and moves on to its set.</summary>
     public async ValueTask FlushAsync(IEnumerable<(string Key, byte[]? Value)> changes)
@@ -86,8 +101,21 @@ internal sealed class ModelBucket(ulong seed)
         }
 
         var (bytes, live) = (entries.Sum(entry => entry.Key.Length + entry.Value.Length), content.Sum(pair => pair.Key.Length + pair.Value.Length));
-        MoveTo(await Store.FlushAsync(Id, new TableFlush(_set?.Tables, entries, bytes, live, []), CancellationToken.None));
+        var flush = new TableFlush(_set?.Tables, entries, bytes, live, []) { FindParts = separates ? FindParts : null };
+        MoveTo(await Store.FlushAsync(Id, flush, CancellationToken.None));
         Content = content.ToImmutable();
+
+        ValuePart[] FindParts(TableChange change, int minBytes)
+        {
+            var key = Encoding.Latin1.GetString(change.Key.Span);
+            var (value, ending) = (content[key], _endings.GetValueOrDefault(content[key]));
+            var own = value.Length - ending.Length;
+            ValuePart[] parts = [PartOf(key, value, start: 0, own), PartOf(ending.Key, value, own, ending.Length) with { MayBeStored = true }];
+            return Array.FindAll(parts, part => part.Length >= minBytes);
+        }
+
+        static ValuePart PartOf(string key, byte[] value, int start, int length) =>
+            length == 0 ? default : new(start + 1, length - 1, [.. Bytes(key), value[start]], key.Length, MayBeStored: false);
     }
 
     public async ValueTask CommitAsync()
@@ -155,6 +183,20 @@ internal sealed class ModelBucket(ulong seed)
         var found = actual.ToList();
         Assert.Equal(string.Join(' ', expected.Select(pair => pair.Key)), string.Join(' ', found.Select(pair => pair.Key)));
         Assert.True(expected.Zip(found).All(pair => pair.First.Value.SequenceEqual(pair.Second.Value)), "a value differs");
+    }
+
+    private byte[] RandomValue()
+    {
+        var value = _random.NextBytes(_random.Next(_random.Chance(3) ? 600 : 40));
+        if (separates && _random.Chance(1))
+        {
+            // Only a value of this size is cached as a block.
+            return _random.NextBytes(5000);
+        }
+
+        return separates && !Content.IsEmpty && _random.Chance(30) && Content.ElementAt(_random.Next(Content.Count)) is var (key, ending)
+            ? EndWith(value, key, ending)
+            : value;
     }
 
     // A small alphabet makes many keys prefixes of others.

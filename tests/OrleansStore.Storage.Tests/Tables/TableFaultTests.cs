@@ -11,11 +11,13 @@ public sealed class TableFaultTests
     [InlineData(false, CrashLoss.All)]
     [InlineData(false, CrashLoss.Random)]
     [InlineData(true, CrashLoss.Random)]
-    public void Crash_AtAnyFileCall_LosesNoCommittedSnapshot(bool isEncrypted, CrashLoss loss)
+    [InlineData(false, CrashLoss.Random, true)]
+    [InlineData(true, CrashLoss.All, true)]
+    public void Crash_AtAnyFileCall_LosesNoCommittedSnapshot(bool isEncrypted, CrashLoss loss, bool separates = false)
     {
         for (var call = 1; ; call++)
         {
-            var rig = new TableRig(isEncrypted, diskSeed: (ulong)call);
+            var rig = new TableRig(isEncrypted, diskSeed: (ulong)call, separates: separates);
             rig.Disk.CrashAt = rig.Disk.OperationCount + call;
             var failure = Record.Exception(() => Work(rig));
             if (rig.Disk.OperationCount < rig.Disk.CrashAt)
@@ -29,7 +31,7 @@ public sealed class TableFaultTests
             rig.Restart(loss);
             rig.Load();
             rig.Bucket.Verify();
-            Assert.Equal(rig.Bucket.ChainLength, rig.Files.Count);
+            Assert.Equal(rig.Bucket.NeededTables, rig.Files.Count);
         }
     }
 
@@ -67,9 +69,10 @@ public sealed class TableFaultTests
     [Theory, Trait("Category", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
-    public void FlippedBit_InAnyPartOfATable_IsNeverReturned_AndFoundByTheScrub(bool isEncrypted)
+    [InlineData(false, true)]
+    public void FlippedBit_InAnyPartOfATable_IsNeverReturned_AndFoundByTheScrub(bool isEncrypted, bool separates = false)
     {
-        var rig = new TableRig(isEncrypted);
+        var rig = new TableRig(isEncrypted, separates: separates);
         rig.Save(12);
         var path = Assert.Single(rig.Files);
 

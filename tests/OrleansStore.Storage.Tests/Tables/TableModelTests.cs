@@ -1,3 +1,4 @@
+using OrleansStore.Storage.Tables;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Tables;
@@ -10,9 +11,14 @@ public sealed class TableModelTests
     [InlineData(2, 256, 8 << 10, false)]
     [InlineData(3, 256, 8 << 10, true)]
     [InlineData(4, 4096, 1 << 20, true)]
-    public void Sets_AgreeWithASortedDictionary_ThroughMergesBranchesAndCrashes(ulong seed, int blockBytes, long cacheBytes, bool isEncrypted)
+    [InlineData(5, 1, 0, false, true)]
+    [InlineData(6, 256, 64 << 10, false, true)]
+    [InlineData(7, 4096, 1 << 20, true, true)]
+    public void Sets_AgreeWithASortedDictionary_ThroughMergesBranchesAndCrashes(
+        ulong seed, int blockBytes, long cacheBytes, bool isEncrypted, bool separates = false)
     {
-        var rig = new TableRig(isEncrypted, seed, new StorageOptions { ZeroAheadBytes = 0, Tables = new(blockBytes, MaxOpenFiles: 2) });
+        var tables = new TableOptions(blockBytes, MaxOpenFiles: 2, MinSeparatedBytes: 8, MinSourceBytes: 256);
+        var rig = new TableRig(isEncrypted, seed, new StorageOptions { ZeroAheadBytes = 0, Tables = tables }, separates: separates);
         var (bucket, random) = (rig.Bucket, new Prng(seed));
         rig.Save(1500);
         for (var round = 0; round < 4; round++)
@@ -49,7 +55,8 @@ public sealed class TableModelTests
         }
 
         rig.Maintain();
-        Assert.InRange(rig.Files.Count, 1, 10);
+        Assert.InRange(bucket.ChainLength, 1, 10);
+        Assert.InRange(rig.Files.Count, 1, separates ? 40 : 10);
         Assert.Empty(bucket.Damage);
     }
 }

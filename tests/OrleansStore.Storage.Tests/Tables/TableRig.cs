@@ -9,9 +9,9 @@ internal sealed class TableRig
 {
     private readonly StorageOptions? _options;
 
-    public TableRig(bool isEncrypted = false, ulong seed = 1, StorageOptions? options = null, ulong diskSeed = 1)
+    public TableRig(bool isEncrypted = false, ulong seed = 1, StorageOptions? options = null, ulong diskSeed = 1, bool separates = false)
     {
-        (Disk, Bucket, Keys, _options) = (new MemoryDisk(diskSeed), new ModelBucket(seed), isEncrypted ? TestKeys.Of(1) : null, options);
+        (Disk, Bucket, Keys, _options) = (new MemoryDisk(diskSeed), new ModelBucket(seed, separates), isEncrypted ? TestKeys.Of(1) : null, options);
         Host = StorageHost.Open(Disk, options, keys: Keys);
 
         // A bucket without a log would lose its snapshot at the next start.

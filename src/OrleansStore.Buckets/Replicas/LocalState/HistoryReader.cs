@@ -41,13 +41,14 @@ internal static class HistoryReader
     private static (Revision, int) Collect(BucketState state, HistoryRequest request, ImmutableArray<RevisionChanges>.Builder changes)
     {
         var (count, bytes, pieceBytes) = (0, 0L, 0L);
-        using var events = ReadFrom(state, request.From, request.Offset ?? 0).GetEnumerator();
+        Predicate<ChangeEvent>? isWanted = request.Range is { } range ? change => range.Contains(change.StoreKey) : null;
+        using var events = ReadFrom(state, request.From, request.Offset ?? 0, isWanted).GetEnumerator();
         for (var hasMore = events.MoveNext(); hasMore;)
         {
             var (revision, time, found) = (events.Current.Revision, events.Current.Time, ImmutableArray.CreateBuilder<RecordChange>());
             for (var offset = request.Offset ?? 0; hasMore && events.Current.Revision == revision; offset++, hasMore = events.MoveNext())
             {
-                if (request.Range?.Contains(events.Current.StoreKey) == false)
+                if (isWanted?.Invoke(events.Current) == false)
                 {
                     continue;
                 }
@@ -85,10 +86,10 @@ internal static class HistoryReader
         return (state.Revision, 0);
     }
 
-    private static IEnumerable<ChangeEvent> ReadFrom(BucketState state, Revision from, int skip) =>
+    private static IEnumerable<ChangeEvent> ReadFrom(BucketState state, Revision from, int skip, Predicate<ChangeEvent>? isWanted) =>
         from <= state.CompactedRevision && state.Evicted is { } evicted
-            ? evicted.Current.From(from, skip).Concat(state.CurrentHistory.From(from))
-            : state.ListChanges(from, skip);
+            ? evicted.Current.From(from, skip).Concat(state.CurrentHistory.From(from, needsValues: isWanted))
+            : state.ListChanges(from, skip, isWanted);
 
     private static RecordChange Describe(in ChangeEvent change)
     {

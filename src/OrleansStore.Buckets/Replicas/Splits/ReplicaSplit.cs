@@ -148,7 +148,10 @@ internal sealed class ReplicaSplit(
     {
         Reset();
         var state = applied.State;
-        effects.Split = new SplitOrder(range, state.Tables.Pin(), state.Tables.Totals, HistoryShare.Of(state, range), commit);
+        effects.Split = new SplitOrder(range, state.Tables.Pin(), state.Tables.Totals, HistoryShare.Of(state, range), commit)
+        {
+            FeatureLevel = state.FeatureLevel,
+        };
         (Stage, _running, snapshots.IsPaused) = (commit is null ? SplitStage.Preparing : SplitStage.Dividing, (effects.Split, state), true);
     }
 }

@@ -13,7 +13,11 @@ namespace OrleansStore.Buckets.Replicas.Splits;
 /// <param name="Totals">The totals of the state.</param>
 /// <param name="History">The events of each half.</param>
 /// <param name="Commit">The rest of the work; null if this is only the preparation.</param>
-internal sealed record SplitOrder(HashRange Range, TablePin? Tables, StoredTotals Totals, (HistoryShare Kept, HistoryShare Moved) History, SplitCommit? Commit);
+internal sealed record SplitOrder(HashRange Range, TablePin? Tables, StoredTotals Totals, (HistoryShare Kept, HistoryShare Moved) History, SplitCommit? Commit)
+{
+    /// <summary>The feature level of the state, which decides the format of the new tables.</summary>
+    public ushort FeatureLevel { get; init; }
+}
 
 /// <summary>The work for a committed split.</summary>
 /// <param name="Work">The division of the state before it.</param>

@@ -131,7 +131,7 @@ internal sealed class ChangeJournal(BucketSettings settings, WallTime time = def
         };
 
         // The keepers of files read their events after the turn.
-        var refers = source is not null && (LoadedBytes += previous.Bytes.Length) > LoadBytesOf(source.Tables)
+        var refers = source is not null && !RecordHead.IsHead(previous) && (LoadedBytes += previous.Bytes.Length) > LoadBytesOf(source.Tables)
             && previous.ValueBytes > Math.Min(PackedRecord.SmallValueBytes, source.Tables.LoadBytes) && previous.Namespace != NamespaceId.Contents;
         AddSlot(refers ? ReferTo(source!, change with { Previous = default }, change.SizeBytes) : change);
         EventCount++;

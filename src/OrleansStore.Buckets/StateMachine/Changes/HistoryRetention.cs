@@ -36,7 +36,7 @@ internal readonly struct HistoryRetention(BucketSettings settings, int slots)
 
     /// <summary>Whether <see cref="Halve"/> would drop anything.</summary>
     public static bool CanHalve(HistoryView history, long bytes, WallTime now) =>
-        bytes > ResumableBytes || (history.Start() is var cursor && cursor.MoveNext() && cursor.Current.Time < now + -ResumableAge);
+        bytes > ResumableBytes || (history.Start(HistoryView.NoValues) is var cursor && cursor.MoveNext() && cursor.Current.Time < now + -ResumableAge);
 
     /// <summary>Drops the older half of a history to free memory, except for the changes that watches need to resume.</summary>
     public static void Halve(HistoryLog history, WallTime now)

@@ -35,10 +35,15 @@ internal sealed class RecordWriter(
     public OperationOutcome Put(Operation put, RecordExtension extension = default) =>
         HasFileRules(put.Key.Namespace) ? Versions.Put(put) : PutOne(put, extension);
 
+    /// <summary>Whether a put needs only the <see cref="RecordHead"/> of the record that it replaces. Documents and files have rules for its value.</summary>
+    public bool NeedsOnlyHead(StoreKey key) =>
+        journal.History.TakesHeads && key.Namespace == NamespaceId.Default && !IndexTable.MayConcern(key.Namespace, key.Bytes.Span);
+
     /// <summary>Puts a record, without regard to the versions of files.</summary>
     public OperationOutcome PutOne(Operation put, RecordExtension extension = default)
     {
-        var replaces = records.Reader.TryGet(put.Key, out var previous);
+        var previous = records.FindReplaced(put.Key, NeedsOnlyHead(put.Key), out var source);
+        var replaces = previous.IsValid;
         var isSilent = IsSilent(put.Key, put.Value.Span);
         var revision = isSilent ? journal.Revision : journal.BeginChange();
         if (settings.FeatureLevel >= FeatureLevels.Restore && RevisionAdvance.IsAdvance(put.Key))
@@ -55,8 +60,8 @@ internal sealed class RecordWriter(
             version: replaces && !isSilent ? previous.Version + 1 : 1,
             settings.ExpiryOf(put).EndsAt(journal.Time),
             extension);
-        journal.Add(ChangeKind.Put, record, previous, records.SourceOf(previous), isSilent);
-        records.Put(record);
+        journal.Add(ChangeKind.Put, record, previous, source, isSilent);
+        records.Put(record, source is null ? default : previous);
         FollowPut(put.Key, replaces);
         UpdateIndexes(previous, record);
         MoveToTrash(previous, put);

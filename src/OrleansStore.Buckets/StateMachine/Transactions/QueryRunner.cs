@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine.Changes;
@@ -48,7 +49,8 @@ internal sealed class QueryRunner(ChangeJournal journal, RecordTable records, Tr
         }
 
         var changes = new KeyLocks();
-        foreach (var keys in history.From(since.Next).Select(static change => change.Record.DetachedKey).Chunk(KeysPerCheck))
+        var events = history.From(since.Next, needsValues: HistoryView.NoValues);
+        foreach (var keys in events.Select(static change => change.Record.DetachedKey).Chunk(KeysPerCheck))
         {
             changes.Clear();
             Array.ForEach(keys, changes.AddChange);

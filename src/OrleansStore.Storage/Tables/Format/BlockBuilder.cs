@@ -8,7 +8,8 @@ namespace OrleansStore.Storage.Tables.Format;
 /// <code>
 /// entry, repeated   varint   number of bytes that the key shares with the previous key; 0 at a restart point
 ///                   varint   length of the rest of the key
-///                   varint   4 * length of the value + weight + 1
+///                   varint   4 * length of the value + weight + 1; if the value is separated, 3 takes the place of weight + 1
+///                   1        weight + 1, only if the value is separated
 ///                   bytes    the rest of the key, and the value
 /// trailer           4 each   positions of the restart points, little-endian
 ///                   4        their number
@@ -16,6 +17,8 @@ namespace OrleansStore.Storage.Tables.Format;
 /// </remarks>
 internal sealed class BlockBuilder(PooledBuffer output, int restartInterval)
 {
+    public const int SeparatedCode = 3;
+
     private const int MaxHeadBytes = 9;
 
     private readonly List<int> _restarts = [];
@@ -32,7 +35,7 @@ internal sealed class BlockBuilder(PooledBuffer output, int restartInterval)
     /// <summary>Returns an upper bound of the block's size with one more entry, whose key and value have this many bytes.</summary>
     public int SizeWith(int bytes) => _entryBytes + MaxHeadBytes + bytes + ((_restarts.Count + 2) * sizeof(int));
 
-    public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int weight)
+    public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int weight, bool isSeparated = false)
     {
         var shared = key.CommonPrefixLength(LastKey);
         Invariant.Check(shared < key.Length && (shared == _lastKeyLength || key[shared] > _lastKey[shared]), "the keys of a table must ascend");
@@ -47,7 +50,12 @@ internal sealed class BlockBuilder(PooledBuffer output, int restartInterval)
         var entry = output.Extend(MaxHeadBytes + suffix.Length + value.Length);
         Varint.Write(entry, ref position, shared);
         Varint.Write(entry, ref position, suffix.Length);
-        Varint.Write(entry, ref position, (4L * value.Length) + weight + 1);
+        Varint.Write(entry, ref position, (4L * value.Length) + (isSeparated ? SeparatedCode : weight + 1));
+        if (isSeparated)
+        {
+            entry[position++] = (byte)(weight + 1);
+        }
+
         suffix.CopyTo(entry[position..]);
         value.CopyTo(entry[(position + suffix.Length)..]);
         output.Truncate(start + position + suffix.Length + value.Length);

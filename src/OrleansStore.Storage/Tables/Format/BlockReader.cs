@@ -28,6 +28,9 @@ internal struct BlockReader
 
     public int Weight { get; private set; }
 
+    /// <summary>Whether the value has the form of <see cref="ValuePieces"/>.</summary>
+    public bool IsSeparated { get; private set; }
+
     /// <summary>The key without its shared bytes.</summary>
     public readonly ReadOnlySpan<byte> Suffix => new(_bytes, _suffix, _value - _suffix);
 
@@ -93,7 +96,8 @@ internal struct BlockReader
         Shared = (int)Varint.Read(bytes, ref position);
         var suffixLength = (int)Varint.Read(bytes, ref position);
         var lengthAndWeight = Varint.Read(bytes, ref position);
-        Weight = (int)(lengthAndWeight & 3) - 1;
+        IsSeparated = (lengthAndWeight & 3) == BlockBuilder.SeparatedCode;
+        Weight = (IsSeparated ? bytes[position++] : (int)(lengthAndWeight & 3)) - 1;
         _suffix = position;
         _value = position + suffixLength;
         _next = _value + (int)(lengthAndWeight >> 2);

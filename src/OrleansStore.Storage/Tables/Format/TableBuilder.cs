@@ -13,6 +13,7 @@ namespace OrleansStore.Storage.Tables.Format;
 /// partition = data block+, index block
 /// </code>
 /// A data block that exceeds the block size has one entry. An index entry repeats the key and the weight of the last entry of its data block.
+/// Blocks with one separated value each can lie before any data block. No index lists them.
 /// </remarks>
 internal sealed class TableBuilder : IDisposable
 {
@@ -27,6 +28,9 @@ internal sealed class TableBuilder : IDisposable
 
     private readonly BlockSeal _seal;
     private readonly BlockCompression? _compression;
+
+    // Values that do not shrink must not pause the compression of their keys.
+    private readonly BlockCompression? _valueCompression;
     private readonly int _contentBytes;
     private readonly EnvelopeWriter _envelopes = new();
     private readonly PooledBuffer _output = new();
@@ -49,6 +53,7 @@ internal sealed class TableBuilder : IDisposable
     public TableBuilder(BlockSeal seal, int blockBytes, bool compresses)
     {
         _compression = compresses ? new BlockCompression() : null;
+        _valueCompression = compresses ? new BlockCompression() : null;
         (_seal, _contentBytes) = (seal, Math.Min(blockBytes, MaxBlockBytes) - seal.HeadBytes - seal.TailBytes);
         _data = new BlockBuilder(_output, RestartInterval);
         _index = new BlockBuilder(_indexBytes, RestartInterval);
@@ -70,7 +75,19 @@ internal sealed class TableBuilder : IDisposable
         _finishedBytes = 0;
     }
 
-    public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int weight)
+    /// <summary>Ends the data block, and appends a block with a separated value.</summary>
+    public BlockHandle AddValue(ReadOnlySpan<byte> value, out int savedBytes)
+    {
+        FinishDataBlock();
+        var start = _output.Length;
+        _output.Reserve(value.Length + _seal.TailBytes + _seal.HeadBytes);
+        _output.Append(value);
+        var isCompressed = _valueCompression?.TryCompress(_output, start) == true;
+        savedBytes = start + value.Length - _output.Length;
+        return SealBlock(isCompressed);
+    }
+
+    public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int weight, bool isSeparated)
     {
         Invariant.Check(key.Length is > 0 and <= TableChange.MaxKeyBytes, "a key must fit into a table");
         Invariant.Check(weight is >= -1 and <= 1, "a key cannot be created or removed twice in a row");
@@ -90,7 +107,7 @@ internal sealed class TableBuilder : IDisposable
             FinishPartition();
         }
 
-        _data.Add(key, value, weight);
+        _data.Add(key, value, weight, isSeparated);
         _hashes.Add(IndexBlock.HashOf(key));
         (_lastWeight, _weight) = (weight, _weight + weight);
         _tombstones += weight < 0 ? 1 : 0;
@@ -101,12 +118,13 @@ internal sealed class TableBuilder : IDisposable
         }
     }
 
-    public TableRoot Finish(long liveBytes, ImmutableArray<byte[]> floors)
+    public TableRoot Finish(long liveBytes, ImmutableArray<byte[]> floors, ValueTotals values)
     {
         FinishSection();
-        var root = new TableRoot(liveBytes, floors, [.. _sections]) { SavedBytes = _compression?.SavedBytes ?? 0 };
+        var savedBytes = (_compression?.SavedBytes + _valueCompression?.SavedBytes) ?? 0;
+        var root = new TableRoot(liveBytes, floors, [.. _sections]) { SavedBytes = savedBytes, Values = values };
         _output.Append(root.Encode());
-        var footer = new TableFooter(_seal.KeyId, _seal.TableId, SealBlock().Length);
+        var footer = new TableFooter(_seal.KeyId, _seal.TableId, SealBlock().Length) { HasSeparatedValues = !values.Sources.IsEmpty };
         _output.Truncate(_finishedBytes);
         footer.Write(_output.Extend(TableFooter.SizeBytes));
         (_finishedBytes, Length) = (_output.Length, Length + TableFooter.SizeBytes);
@@ -117,6 +135,7 @@ internal sealed class TableBuilder : IDisposable
     {
         _envelopes.Dispose();
         _compression?.Dispose();
+        _valueCompression?.Dispose();
         _output.Dispose();
         _indexBytes.Dispose();
         _topBytes.Dispose();

@@ -8,7 +8,7 @@ namespace OrleansStore.Storage.Tables.Format;
 /// Little-endian. Every format version keeps the length, and the positions of the magic number, the version and the checksum.
 /// <code>
 /// offset   0   8 bytes  magic "OSTOTABL"
-///          8   4        format version, 1
+///          8   4        format version: 2 if an entry has a separated value, otherwise 1
 ///         12   4        id of the data key; 0 if the table is not encrypted
 ///         16  16        table id, random; 0 if the table is not encrypted
 ///         32   4        stored length of the root, which precedes the footer
@@ -19,7 +19,10 @@ internal readonly record struct TableFooter(uint KeyId, UInt128 TableId, int Roo
 {
     public const int SizeBytes = 40;
 
-    private const int FormatVersion = 1;
+    private const int InlineVersion = 1;
+    private const int SeparatedVersion = 2;
+
+    public bool HasSeparatedValues { get; init; }
 
     private static ReadOnlySpan<byte> Magic => "OSTOTABL"u8;
 
@@ -32,9 +35,10 @@ internal readonly record struct TableFooter(uint KeyId, UInt128 TableId, int Roo
             throw new CorruptionException(location, offset, "the footer of a table", "other bytes");
         }
 
-        if (BinaryPrimitives.ReadInt32LittleEndian(source[8..]) is not FormatVersion and var version)
+        if (BinaryPrimitives.ReadInt32LittleEndian(source[8..]) is not (InlineVersion or SeparatedVersion) and var version)
         {
-            throw new StoreException(ErrorCode.UnsupportedFormat, $"{location} has format version {version}; this release reads version {FormatVersion}.");
+            throw new StoreException(
+                ErrorCode.UnsupportedFormat, $"{location} has format version {version}; this release reads versions up to {SeparatedVersion}.");
         }
 
         var rootBytes = BinaryPrimitives.ReadInt32LittleEndian(source[32..]);
@@ -46,7 +50,7 @@ internal readonly record struct TableFooter(uint KeyId, UInt128 TableId, int Roo
     public void Write(Span<byte> target)
     {
         Magic.CopyTo(target);
-        BinaryPrimitives.WriteInt32LittleEndian(target[8..], FormatVersion);
+        BinaryPrimitives.WriteInt32LittleEndian(target[8..], HasSeparatedValues ? SeparatedVersion : InlineVersion);
         BinaryPrimitives.WriteUInt32LittleEndian(target[12..], KeyId);
         BinaryPrimitives.WriteUInt128LittleEndian(target[16..], TableId);
         BinaryPrimitives.WriteInt32LittleEndian(target[32..], RootBytes);

@@ -6,7 +6,8 @@ namespace OrleansStore.Storage.Tables.Format;
 /// <remarks>
 /// Numbers are varints, and each list and byte string starts with its length.
 /// <code>
-/// live bytes, floors, sections (first key, last key, weight, top index), saved bytes (absent if 0)
+/// live bytes, floors, sections (first key, last key, weight, top index), saved bytes (absent if 0 and nothing follows),
+/// only with separated values: held bytes, held uncompressed bytes, sources (table, stored bytes, length)
 /// </code>
 /// </remarks>
 /// <param name="LiveBytes">The estimate of the newest flush that the table contains.</param>
@@ -20,14 +21,18 @@ internal sealed record TableRoot(long LiveBytes, ImmutableArray<byte[]> Floors, 
     /// <summary>The bytes that compression has saved.</summary>
     public long SavedBytes { get; init; }
 
+    public ValueTotals Values { get; init; } = ValueTotals.None;
+
     public static TableRoot Decode(ArraySegment<byte> bytes)
     {
         using var reader = new BinaryReader(new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count));
         return new TableRoot(Number(), List(Bytes), List(() => new TableSection(Bytes(), Bytes(), Number(), Bytes())))
         {
-            SavedBytes = reader.BaseStream.Position < bytes.Count ? Number() : 0,
+            SavedBytes = HasMore() ? Number() : 0,
+            Values = HasMore() ? new ValueTotals(Number(), Number(), List(() => new ValueSource((ulong)Number(), Number(), Number()))) : ValueTotals.None,
         };
 
+        bool HasMore() => reader.BaseStream.Position < bytes.Count;
         long Number() => reader.Read7BitEncodedInt64();
         byte[] Bytes() => reader.ReadBytes((int)Number());
         ImmutableArray<T> List<T>(Func<T> item) => [.. Enumerable.Range(0, (int)Number()).Select(_ => item())];
@@ -53,9 +58,22 @@ internal sealed record TableRoot(long LiveBytes, ImmutableArray<byte[]> Floors, 
             Write(section.TopIndex);
         }
 
-        if (SavedBytes > 0)
+        if (SavedBytes > 0 || !Values.Sources.IsEmpty)
         {
             writer.Write7BitEncodedInt64(SavedBytes);
+        }
+
+        if (!Values.Sources.IsEmpty)
+        {
+            writer.Write7BitEncodedInt64(Values.HeldBytes);
+            writer.Write7BitEncodedInt64(Values.HeldUncompressedBytes);
+            writer.Write7BitEncodedInt(Values.Sources.Length);
+            foreach (var source in Values.Sources)
+            {
+                writer.Write7BitEncodedInt64((long)source.Table);
+                writer.Write7BitEncodedInt64(source.StoredBytes);
+                writer.Write7BitEncodedInt64(source.Length);
+            }
         }
 
         return stream.ToArray();

@@ -7,6 +7,7 @@ namespace OrleansStore.Storage.Tables.Reading;
 /// <remarks>
 /// An index block serves a hundred times as many keys as a data block, so data blocks are evicted first until they have only an eighth of the capacity.
 /// The copies of the <see cref="EntryCache"/> are next. They are made only while the cache is nearly full, because the blocks suffice until then.
+/// Small separated values are always kept as such copies, because a page for each would burden the garbage collector.
 /// The next miss reuses the page and the buffer of an evicted block, so a full cache leaves no work for the garbage collector.
 /// </remarks>
 internal sealed class BlockCache
@@ -119,6 +120,53 @@ internal sealed class BlockCache
         }
     }
 
+    /// <summary>Copies a separated value, if it is cached. A probe has an empty target, and does not count as a hit.</summary>
+    public bool TryCopyValue(Owner owner, ValueAddress address, Span<byte> target)
+    {
+        if (address.Length > EntryCache.MaxValueBytes)
+        {
+            using var page = Find(owner, address.Offset, isProbe: target.IsEmpty);
+            page?.Content.AsSpan(0, target.Length).CopyTo(target);
+            return page is not null;
+        }
+
+        lock (_gate)
+        {
+            if (!_entries.TryFind(owner.Id, HashOf(owner, address), key: [], out var value))
+            {
+                return false;
+            }
+
+            value[..target.Length].CopyTo(target);
+            Hits += target.IsEmpty ? 0 : 1;
+            return true;
+        }
+    }
+
+    /// <summary>Keeps a separated value. If the caller has read it into a page, a large one needs no copy.</summary>
+    public void PutValue(Owner owner, ValueAddress address, ReadOnlySpan<byte> value, Page? filled)
+    {
+        if (address.Length <= EntryCache.MaxValueBytes)
+        {
+            lock (_gate)
+            {
+                _entries.Put(owner.Id, HashOf(owner, address), key: [], value);
+                Shrink();
+            }
+        }
+        else if (filled is not null)
+        {
+            Add(owner, address.Offset, filled, isIndex: false);
+        }
+        else if (address.Length <= CapacityBytes / MinDataShareDivisor)
+        {
+            using var page = Rent();
+            page.Buffer.Append(value);
+            page.Content = page.Buffer.Bytes;
+            Add(owner, address.Offset, page, isIndex: false);
+        }
+    }
+
     public void RemoveAll(Owner owner)
     {
         lock (_gate)
@@ -129,6 +177,9 @@ internal sealed class BlockCache
             }
         }
     }
+
+    // No two offsets of one table have the same hash, so the copy of a value needs no key.
+    private static ulong HashOf(Owner owner, ValueAddress address) => ((ulong)address.Offset + ((ulong)owner.Id << 40)) * 0x9E37_79B9_7F4A_7C15;
 
     private void Shrink()
     {

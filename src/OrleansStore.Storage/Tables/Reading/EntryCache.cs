@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace OrleansStore.Storage.Tables.Reading;
 
-/// <summary>Copies of single entries of tables, evicted in the order of their arrival. The <see cref="BlockCache"/> guards and limits it.</summary>
+/// <summary>Copies of single entries and separated values, evicted in the order of their arrival. The <see cref="BlockCache"/> guards and limits it.</summary>
 /// <remarks>
 /// A cached block spends 4 KiB on one hot record, and is lost with its table. A copy takes only its own size, and flushes and merges renew it. It names its
 /// table, which never changes, so an outdated copy is a miss and never a wrong result. The copies lie in chunks, so the garbage collector need not trace them.
@@ -12,6 +12,9 @@ internal sealed class EntryCache
 {
     /// <summary>The most bytes of a key and its value. A larger entry fills much of its block anyway.</summary>
     public const int MaxEntryBytes = 1024;
+
+    /// <summary>The most bytes of a separated value. A larger one is cached as a block.</summary>
+    public const int MaxValueBytes = 4096;
 
     private const int ChunkBytes = 16 << 10;
 
@@ -50,12 +53,12 @@ internal sealed class EntryCache
         return head.Table == table && copy.Slice(HeadBytes, head.KeyBytes).SequenceEqual(key);
     }
 
-    /// <summary>Copies an entry, unless it is too large, or there is a copy from a table that was created later.</summary>
+    /// <summary>Copies an entry, unless it is too large, or there is a copy from a table that was created later. A separated value has no key.</summary>
     public void Put(long table, ulong hash, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var former = _positions.TryGetValue(hash, out var position) ? MemoryMarshal.Read<Head>(At(position)) : default;
         var size = HeadBytes + key.Length + value.Length;
-        if (former.Table > table || size > HeadBytes + MaxEntryBytes)
+        if (former.Table > table || size > HeadBytes + (key.IsEmpty ? MaxValueBytes : MaxEntryBytes))
         {
             return;
         }

@@ -1,4 +1,5 @@
 using OrleansStore.Diagnostics;
+using OrleansStore.Storage.Tables.Values;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Storage.Tables.Reading;
@@ -14,6 +15,10 @@ internal sealed class MergingCursor : ITableCursor
     // The number of leading cursors that are at the current key.
     private int _current;
     private bool _isUsable = true;
+    private ValueReader? _values;
+
+    // The current value, if it is separated and has been read.
+    private ArraySegment<byte>? _assembled;
 
     /// <param name="tables">The tables.</param>
     /// <param name="start">The lowest key to return.</param>
@@ -34,17 +39,28 @@ internal sealed class MergingCursor : ITableCursor
 
     public ReadOnlySpan<byte> Key => _cursors[0].Key;
 
-    public ReadOnlySpan<byte> Value => _cursors[0].Value;
+    public ReadOnlySpan<byte> Value => Newest.IsSeparated ? _assembled ??= Values.Assemble(Newest.Table, Newest.Value) : Newest.Value;
+
+    /// <summary>The cursor that has the current entry in its stored form.</summary>
+    public SectionCursor Newest => _cursors[0];
 
     public int Weight { get; private set; }
 
     public long Skipped { get; private set; }
 
+    private ValueReader Values => _values ??= new ValueReader(_isBackground);
+
+    public bool TryGetOutline(out ReadOnlySpan<byte> outline)
+    {
+        outline = Newest.IsSeparated ? _assembled ?? Values.Outline(Newest.Value) : [];
+        return Newest.IsSeparated;
+    }
+
     public bool MoveNext()
     {
         // A cursor that went on after a failed read would skip the entries of a block.
         Invariant.Check(_isUsable, "a cursor cannot move after a failure or its disposal");
-        _isUsable = false;
+        (_isUsable, _assembled) = (false, null);
         while (MoveToNextKey())
         {
             var isRemoved = _cursors[0].Weight < 0;
@@ -67,6 +83,7 @@ internal sealed class MergingCursor : ITableCursor
         _isUsable = false;
         _cursors.ForEach(static cursor => cursor.Dispose());
         _cursors.Clear();
+        _values?.Dispose();
     }
 
     private bool Precedes(SectionCursor left, SectionCursor right) =>

@@ -42,6 +42,8 @@ internal sealed class SectionCursor : IDisposable
     /// <summary>Higher for a newer table of the chain.</summary>
     public ulong Mark => _table.Name.To;
 
+    public Table Table => _table;
+
     public bool IsStarted { get; private set; }
 
     /// <summary>The current key. Before the first move, it is a bound that no key of the cursor precedes.</summary>
@@ -51,6 +53,9 @@ internal sealed class SectionCursor : IDisposable
 
     /// <summary>The current value, once <see cref="LoadValue"/> has been called.</summary>
     public ReadOnlySpan<byte> Value => _data.Value;
+
+    /// <inheritdoc cref="BlockReader.IsSeparated"/>
+    public bool IsSeparated => _data.IsSeparated;
 
     public bool MoveNext()
     {

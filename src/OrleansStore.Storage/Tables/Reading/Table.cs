@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Tables.Format;
@@ -32,11 +33,35 @@ internal sealed class Table(ReadContext context, TableName name, string location
     /// <summary>The size without compression. Space is planned by it, because a copy may not compress as well, and a snapshot is not compressed.</summary>
     public long UncompressedBytes => Bytes + (_head?.Root.SavedBytes ?? 0);
 
+    /// <summary>The size that the table would have without compression, if each entry held its own value.</summary>
+    public long InlineBytes => UncompressedBytes - Values.HeldUncompressedBytes + Values.ReferencedLength;
+
     /// <summary>Null until the table is loaded.</summary>
     public uint? KeyId => _head?.Seal.KeyId;
 
     /// <summary>The root, which is read if the table is not loaded yet.</summary>
     public TableRoot Root => (_head ?? LoadHead()).Root;
+
+    /// <summary>The separated values of the table; none until it is loaded.</summary>
+    public ValueTotals Values => _head?.Root.Values ?? ValueTotals.None;
+
+    /// <summary>The tables of the bucket by their numbers. The catalog replaces the whole dictionary when they change.</summary>
+    public IReadOnlyDictionary<ulong, Table> Siblings { get; set; } = ReadOnlyDictionary<ulong, Table>.Empty;
+
+    /// <summary>Whether the bucket has all tables that the loaded root refers to.</summary>
+    public bool HasAllSources => Values.Sources.All(source => FindSource(source.Table) is not null);
+
+    /// <summary>Returns some tables, and the present ones that hold their separated values.</summary>
+    public static Table[] WithSources(Table[] tables) => Array.TrueForAll(tables, static table => table.Values.Sources.IsEmpty)
+        ? tables
+        : [.. tables.Union(tables.SelectMany(static table => table.Values.Sources.Select(each => table.FindSource(each.Table))).OfType<Table>())];
+
+    /// <summary>Returns a table that holds separated values of this one. Only a reader without a pin can find it deleted.</summary>
+    public Table SourceOf(ulong number) => FindSource(number)
+        ?? throw new StoreException(ErrorCode.Unavailable, $"Table {number}, which holds values of {location}, was deleted during a read.", isTransient: true);
+
+    /// <inheritdoc cref="SourceOf(ulong)"/>
+    public Table SourceOf(ValueAddress address) => SourceOf(address.Table);
 
     /// <summary>Loads a table that was just written, without reading it.</summary>
     public void Load(TableRoot root, BlockSeal seal, long bytes) => _head = new Head(root, seal, bytes);
@@ -66,6 +91,12 @@ internal sealed class Table(ReadContext context, TableName name, string location
 
     /// <inheritdoc cref="BlockCache.Add"/>
     public void Cache(BlockHandle block, BlockCache.Page page, bool isIndex) => context.Cache.Add(_pages, block.Offset, page, isIndex);
+
+    /// <inheritdoc cref="BlockCache.TryCopyValue"/>
+    public bool TryCopyCached(ValueAddress address, Span<byte> target) => context.Cache.TryCopyValue(_pages, address, target);
+
+    /// <inheritdoc cref="BlockCache.PutValue"/>
+    public void Cache(ValueAddress address, ReadOnlySpan<byte> value, BlockCache.Page? page = null) => context.Cache.PutValue(_pages, address, value, page);
 
     /// <summary>Returns a block from the cache, or reads it into the cache. The caller must dispose of the page.</summary>
     public BlockCache.Page Fetch(BlockHandle block, bool isIndex)
@@ -112,7 +143,7 @@ internal sealed class Table(ReadContext context, TableName name, string location
     {
         try
         {
-            return _head!.Seal.Unseal(block, offset, location, buffer);
+            return (_head ?? LoadHead()).Seal.Unseal(block, offset, location, buffer);
         }
         catch (Exception failure) when (IsReadFailure(failure))
         {
@@ -130,6 +161,8 @@ internal sealed class Table(ReadContext context, TableName name, string location
 
     private static bool IsReadFailure(Exception failure) =>
         failure is CorruptionException or IOException or UnauthorizedAccessException or ObjectDisposedException;
+
+    private Table? FindSource(ulong number) => number == name.Number ? this : Siblings.GetValueOrDefault(number);
 
     private ulong HashOf(ReadOnlySpan<byte> key) => IndexBlock.HashOf(key) + name.Bucket.Packed;
 
