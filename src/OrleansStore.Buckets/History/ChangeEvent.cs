@@ -54,13 +54,11 @@ public readonly record struct ChangeEvent(ChangeKind Kind, PackedRecord Record, 
         return this with { Previous = new PackedRecord(whole) };
     }
 
-    /// <summary>Returns a slot that reads its previous record from certain tables, for a history that does not have them.</summary>
-    internal ChangeEvent ReferTo(ITableSet? tables)
+    /// <summary>Returns a slot that completes this event from certain tables, for a history whose own tables lack the previous record.</summary>
+    internal ChangeEvent ReferTo(ITableSet tables)
     {
         var change = this;
-        return RecordHead.IsHead(Previous)
-            ? this with { Previous = default, Run = new ChangeRun(tables!, _ => [change.Complete(tables)]) { Count = 1, Bytes = SizeBytes } }
-            : this;
+        return this with { Previous = default, Run = new ChangeRun(tables, _ => [change.Complete(tables)]) { Count = 1, Bytes = SizeBytes } };
     }
 
     /// <summary>Returns an event that stands for a run. Its key is a placeholder in the default namespace.</summary>

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Records;
 using OrleansStore.Diagnostics;
+using OrleansStore.Placement.Hashing;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.History;
@@ -99,7 +101,8 @@ internal sealed class HistoryLog
     /// <param name="source">The other history.</param>
     /// <param name="tables">Tables with that part of its stored events; null if it has no tables.</param>
     /// <param name="isKept">Selects that part of its events in memory.</param>
-    public void Inherit(HistoryView source, ITableSet? tables, Func<ChangeEvent, bool> isKept)
+    /// <param name="hashes">The keys whose stored records those tables have.</param>
+    public void Inherit(HistoryView source, ITableSet? tables, Func<ChangeEvent, bool> isKept, HashRange hashes)
     {
         var (count, bytes) = (tables is null ? [] : HistoryEntries.ReadRevisions(tables, source.Compacted.Next))
             .Aggregate((Count: 0, Bytes: 0L), static (sum, each) => (sum.Count + each.Count, sum.Bytes + each.Bytes));
@@ -109,8 +112,7 @@ internal sealed class HistoryLog
             var slot = cursor.Current with { Run = cursor.Current.Run?.Filter(isKept) };
             if (slot.Run is null ? isKept(slot) : slot.Count > 0)
             {
-                // The new tables lack the records of the other half.
-                Append(slot.ReferTo(source.Tables));
+                Append(RecordHead.IsHead(slot.Previous) && !hashes.Contains(slot.Record.Namespace, slot.Record.Key.Span) ? slot.ReferTo(source.Tables!) : slot);
             }
         }
     }

@@ -67,7 +67,7 @@ internal sealed class StateSplit
             half.Tables.AttachHalf(stored.Pin!.Tables, stored.Totals);
         }
 
-        half.Journal.History.Inherit(_view.History, half.Tables.Current, history.Contains);
+        half.Journal.History.Inherit(_view.History, half.Tables.Current, history.Contains, history.Hashes);
         half.Tables.PinRuns();
         half.Journal.BeginCommand(half.Journal.Time);
     }

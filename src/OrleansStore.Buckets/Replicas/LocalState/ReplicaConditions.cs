@@ -47,6 +47,9 @@ internal sealed class ReplicaConditions
 
     public bool TrustsClock { get; set; } = true;
 
+    /// <summary>Whether the storage has tables, so that the replica may move its state there without a request from the driver.</summary>
+    public bool CanStoreTables { get; set; }
+
     public long MaxRangeBytes { get; set; } = long.MaxValue;
 
     /// <summary>Returns whether the changes of all buckets exceed their budget. That can change many times between two ticks.</summary>

@@ -32,6 +32,10 @@ internal sealed class SnapshotKeeper(
     // A long log, and the large table that follows it, must not take the room that a split needs on a small disk.
     private const int FlushSpaceDivisor = 256;
 
+    // A state of this size moves to tables if its records and events have this mean size. Tables write a large value once, and each snapshot writes it again.
+    private const long LargeStateBytes = 16 << 20;
+    private const int LargeItemBytes = 768;
+
     // When disk space is short, the minimum snapshot interval is divided by this number.
     private const int ShortIntervalDivisor = 16;
 
@@ -226,6 +230,10 @@ internal sealed class SnapshotKeeper(
         (_logBytesSinceSnapshot, _latestRecordBytes, _ordered, _isWanted) = (0, state.RecordBytes, default, false);
     }
 
+    private bool HasManyLargeValues(BucketState state) =>
+        conditions.CanStoreTables && state.FeatureLevel >= FeatureLevels.SeparatedValues
+        && state.RecordBytes + state.HistoryBytes >= Math.Max(LargeStateBytes, LargeItemBytes * ((long)state.Records.Count + state.HistoryCount));
+
     private void OrderIfDue()
     {
         _wantsTables &= !applied.State.IsHollow;
@@ -260,7 +268,7 @@ internal sealed class SnapshotKeeper(
         IsTaking = true;
         (_ordered, _savedHistoryBytes) = ((state.RecordBytes, _logBytesSinceSnapshot), state.HistoryBytes);
         _logBytesSinceSnapshot = 0;
-        var flush = state.HasTables || _wantsTables ? state.BeginFlush() : null;
+        var flush = state.HasTables || _wantsTables || HasManyLargeValues(state) ? state.BeginFlush() : null;
         _wantsTables = false;
         effects.Snapshot = new SnapshotOrder(flush?.View ?? state.TakeView(), Position)
         {

@@ -74,6 +74,7 @@ internal sealed class ReplicaLifecycle(
                 snapshots.Reset(loaded.State.IsHollow ? null : loaded.Opened.State.Snapshot);
                 Replica = services.Replicas.Create(bucket, id, loaded, _promisedUntil);
                 Replica.Tables.MaxRangeBytes = services.TableBudget.MaxRangeBytes;
+                Replica.Conditions.CanStoreTables = services.Storage.Current?.Tables is not null;
                 Replica.Conditions.IsBudgetExceeded = () => services.TableBudget.IsExceeded;
                 Replica.Conditions.TryTakeAllowance = write => services.TableBudget.Allowance.TryTake(bucket.Keyspace, write, services.Clock.Now);
                 Replica.Conditions.ReplyBudget = services.ReplyBudget;
