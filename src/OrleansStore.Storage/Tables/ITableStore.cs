@@ -34,6 +34,7 @@ internal interface ITableStore
     TableStatistics Statistics { get; }
 
     /// <summary>Returns the uncompressed size of the tables that the newest snapshot of a bucket refers to.</summary>
+    /// <remarks>It is at least their size with a value in each entry, because a copy may not share values as well.</remarks>
     long BytesOf(BucketId bucket);
 
     /// <summary>Raises <see cref="Damaged"/> for each bucket whose newest snapshot lacks a table, or has one that failed to load. It reads nothing.</summary>

@@ -66,7 +66,11 @@ internal sealed class TableStore : ITableStore
         }
     }
 
-    public long BytesOf(BucketId bucket) => Table.WithSources(Catalog.CommittedOf(bucket).Chain).Sum(static table => table.UncompressedBytes);
+    public long BytesOf(BucketId bucket)
+    {
+        var chain = Catalog.CommittedOf(bucket).Chain;
+        return Math.Max(Table.WithSources(chain).Sum(static table => table.UncompressedBytes), chain.Sum(static table => table.InlineBytes));
+    }
 
     /// <inheritdoc cref="TableCatalog.Attach"/>
     public void Attach(BucketId id, IEnumerable<TableName> listed, ulong? mark, ulong lastNumber) =>
