@@ -279,7 +279,7 @@ internal sealed class HistoryLog
         {
             Count -= _first[_offset].Count;
             Bytes -= _first[_offset].SizeBytes;
-            Evicted?.Add(_first[_offset].Complete(_stored.Tables));
+            Evicted?.Add(RecordHead.IsHead(_first[_offset].Previous) ? _first[_offset].ReferTo(_stored.Tables!) : _first[_offset]);
             FreeFirst();
         }
 

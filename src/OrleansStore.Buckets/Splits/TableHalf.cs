@@ -30,14 +30,15 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
 
     /// <param name="source">The pinned tables.</param>
     /// <param name="whole">The totals of the state that has them.</param>
-    public TableFlush ToTableFlush(ITableSet source, StoredTotals whole)
+    /// <param name="featureLevel">Its feature level. Values that are separated must stay so, because unflushed events may refer to them.</param>
+    public TableFlush ToTableFlush(ITableSet source, StoredTotals whole, ushort featureLevel)
     {
         var bytes = whole.LiveBytes - (whole.Records.Bytes / 2);
         var events = HistoryEntries.ReadEvents(source, whole.Compacted.Next, needsValues: history.Contains).Where(history.Contains);
         var heads = HistoryEntries.ReadEvents(source, whole.Compacted.Next, needsValues: HistoryView.NoValues).Where(history.Contains);
         var changes = Enum.GetValues<TableSection>().Where(static section => section < TableSection.Events).SelectMany(section => Copy(source, section))
             .Concat(HistoryEntries.ListChanges(events, HistoryEntries.Summarize(heads), begun: default, new ArrayBufferWriter<byte>()));
-        return new TableFlush(Basis: null, changes, bytes, bytes, Floors: []);
+        return new TableFlush(Basis: null, changes, bytes, bytes, Floors: []) { FindParts = RecordParts.FinderFor(featureLevel, whole.Compacted) };
     }
 
     /// <summary>Returns a flush on top of the source that removes the other half's records and keys. It needs little space, but keeps all events.</summary>

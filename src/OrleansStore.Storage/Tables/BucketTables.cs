@@ -40,7 +40,9 @@ internal sealed class BucketTables(TableOptions options)
     /// <summary>The tables that a new reader of the snapshot or of a pinned mark would get.</summary>
     public IEnumerable<Table> Current => Committed.Concat(Sets.SelectMany(set => ChainTo(set.Mark)));
 
-    public static bool IsSound(Table[] chain) => chain.Length > 0 && Array.TrueForAll(Table.WithSources(chain), static table => table.IsSound);
+    public static bool IsSound(Table[] chain) =>
+        chain.Length > 0 && Array.TrueForAll(chain, static table => table.HasAllSources)
+        && Array.TrueForAll(Table.WithSources(chain), static table => table.IsSound);
 
     /// <summary>Returns the shortest chain to a mark, oldest table first. It is empty if there is none.</summary>
     public Table[] ChainTo(ulong mark)

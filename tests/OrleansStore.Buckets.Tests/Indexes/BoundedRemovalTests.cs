@@ -56,7 +56,7 @@ public sealed class BoundedRemovalTests
         var (expected, state) = (Fill(FeatureLevels.Indexes), Fill(FeatureLevels.Indexes));
         var (history, totals, tables) = (HistoryShare.Of(state, default), state.Tables.Totals, Flush(state));
         TableHalf[] halves = [new(default(HashRange).Child, history.Kept), new(default(HashRange).Child, history.Moved)];
-        Array.ForEach(halves, half => half.Pin = new ListTables(half.ToTableFlush(tables, totals)).TakeFirstPin());
+        Array.ForEach(halves, half => half.Pin = new ListTables(half.ToTableFlush(tables, totals, state.FeatureLevel)).TakeFirstPin());
 
         Assert.All([expected, state], each => each.Apply(CommandOf(cause)));
 

@@ -112,7 +112,7 @@ public sealed class BoundedMemoryTests
             var (flush, history) = (filled.BeginFlush(), HistoryShare.Of(filled, Whole));
             var (tables, whole) = (new ListTables(flush.ToTableFlush()), FlushTests.Encode(flush.View));
             _halves = [new(Whole.Child, history.Kept), new(Whole.Child, history.Moved)];
-            Array.ForEach(_halves, half => half.Pin = new ListTables(half.ToTableFlush(tables, flush.View.Totals)).TakeFirstPin());
+            Array.ForEach(_halves, half => half.Pin = new ListTables(half.ToTableFlush(tables, flush.View.Totals, flush.View.FeatureLevel)).TakeFirstPin());
             foreach (var row in rows)
             {
                 var expected = Describe(row, Decode(whole));

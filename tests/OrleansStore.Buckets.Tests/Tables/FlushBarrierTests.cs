@@ -129,7 +129,7 @@ public sealed class FlushBarrierTests
         TableHalf Divide(HistoryShare history)
         {
             var half = new TableHalf(order.Range.Child, history);
-            half.Pin = new ListTables(half.ToTableFlush(order.Tables!.Tables, order.Totals)).TakeFirstPin();
+            half.Pin = new ListTables(half.ToTableFlush(order.Tables!.Tables, order.Totals, order.FeatureLevel)).TakeFirstPin();
             return half;
         }
     }

@@ -169,7 +169,8 @@ public sealed class FlushTests
             Assert.Equal(Describe(expected, expected.Apply(command)), Describe(state, state.Apply(command)));
             if (random.Chance(8))
             {
-                _ = flush is not null && random.Chance(80) ? Complete(flush) : null;
+                flush = flush is not null && random.Chance(80) ? flush : null;
+                flush?.Source.Complete(flush, new ListTables(flush.ToTableFlush()).TakeFirstPin());
                 flush = state.BeginFlush();
             }
 
@@ -220,6 +221,23 @@ public sealed class FlushTests
     }
 
     [Fact, Trait("Category", "Unit")]
+    public void EvictedHeads_AreReadOnlyWhenAWatchNeedsThem()
+    {
+        var state = Fill(100, BucketLimits.Default with { MaxHistoryEvents = 10 }, FeatureLevels.Supported);
+        var (tables, first) = (Complete(state.BeginFlush()), state.Revision.Next);
+        Array.ForEach([.. Enumerable.Range(0, 10)], number => Put(state, $"{number}"));
+        state.KeepEvicted(Start, long.MaxValue);
+        Array.ForEach([.. Enumerable.Range(100, 10)], number => Put(state, $"{number}"));
+        var flush = state.BeginFlush();
+        state.Tables.Complete(flush, new ListTables(flush.ToTableFlush()).TakeFirstPin());
+        Assert.Equal(0, tables.ValueReads);
+
+        Assert.Equal(10, state.Evicted!.Current.From(first).Count(static change => change.Previous is { Version: 1, ValueBytes: 100 }));
+        state.KeepEvicted(Start + (2 * EvictedChanges.Lifetime), long.MaxValue);
+        Assert.Equal(0, tables.Pins);
+    }
+
+    [Fact, Trait("Category", "Unit")]
     public void Values_StayInline_WhileAnEarlierReleaseMayReturn()
     {
         Assert.Null(Fill(1, level: FeatureLevels.Oldest).BeginFlush().ToTableFlush().FindParts);
@@ -253,7 +271,8 @@ public sealed class FlushTests
         {
             var half = state.HasTables ? new TableHalf(default(HashRange).Child, share) : null;
             var (tables, totals) = (state.Tables.Current!, state.Tables.Totals);
-            half?.Pin = new ListTables(parentKeepsTables && share == kept ? half.ToRemovals(tables, totals) : half.ToTableFlush(tables, totals)).TakeFirstPin();
+            var flush = parentKeepsTables && share == kept ? half?.ToRemovals(tables, totals) : half?.ToTableFlush(tables, totals, state.FeatureLevel);
+            half?.Pin = new ListTables(flush!).TakeFirstPin();
             return half;
         }
 

@@ -65,7 +65,7 @@ public sealed class VersionStubTests
         TableHalf? HalfOf(HistoryShare share)
         {
             var half = state.HasTables ? new TableHalf(default(HashRange).Child, share) : null;
-            half?.Pin = new ListTables(half.ToTableFlush(state.Tables.Current!, totals)).TakeFirstPin();
+            half?.Pin = new ListTables(half.ToTableFlush(state.Tables.Current!, totals, state.FeatureLevel)).TakeFirstPin();
             return half;
         }
     }

@@ -179,6 +179,19 @@ public sealed class SeparatedValueTests
     }
 
     [Fact]
+    public void Chain_IsNotSound_OnceASourceIsGone()
+    {
+        Put(Enumerable.Range(0, 100));
+        Put(Enumerable.Range(100, 100));
+        var chain = ((TableSet)_rig.Bucket.Set).Chain;
+        Assert.True(BucketTables.IsSound(chain));
+
+        chain[0].Siblings = chain[0].Siblings.Where(static each => each.Key != 1).ToDictionary();
+
+        Assert.False(BucketTables.IsSound(chain));
+    }
+
+    [Fact]
     public void Encryption_RewritesTheSources()
     {
         var secret = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("secret", 200)));

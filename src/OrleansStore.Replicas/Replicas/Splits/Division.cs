@@ -2,7 +2,6 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.Replicas.Splits;
 using OrleansStore.Buckets.Splits;
 using OrleansStore.Buckets.StateMachine;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Replicas.Hosts;
 using OrleansStore.Service.Replicas.Turns;
@@ -100,7 +99,7 @@ internal sealed class Division(BucketId bucket, HashRange range, SplitServices s
 
         TableFlush Describe(TableHalf half) => keepsTables
             ? half.ToRemovals(order.Tables!.Tables, order.Totals)
-            : half.ToTableFlush(order.Tables!.Tables, order.Totals) with { FindParts = RecordParts.FinderFor(order.FeatureLevel, order.Totals.Compacted) };
+            : half.ToTableFlush(order.Tables!.Tables, order.Totals, order.FeatureLevel);
     }
 
     /// <summary>Sums the keys and values of a flush, and stops as soon as they exceed the free space.</summary>

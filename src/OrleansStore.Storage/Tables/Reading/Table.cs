@@ -49,7 +49,7 @@ internal sealed class Table(ReadContext context, TableName name, string location
     public IReadOnlyDictionary<ulong, Table> Siblings { get; set; } = ReadOnlyDictionary<ulong, Table>.Empty;
 
     /// <summary>Whether the bucket has all tables that the loaded root refers to.</summary>
-    public bool HasAllSources => Values.Sources.All(source => FindSource(source.Table) is not null);
+    public bool HasAllSources => Values.Sources.IsEmpty || Values.Sources.All(source => FindSource(source.Table) is not null);
 
     /// <summary>Returns some tables, and the present ones that hold their separated values.</summary>
     public static Table[] WithSources(Table[] tables) => Array.TrueForAll(tables, static table => table.Values.Sources.IsEmpty)
