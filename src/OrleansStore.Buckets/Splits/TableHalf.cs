@@ -38,7 +38,10 @@ internal sealed class TableHalf(HashRange child, HistoryShare history)
         var heads = HistoryEntries.ReadEvents(source, whole.Compacted.Next, needsValues: HistoryView.NoValues).Where(history.Contains);
         var changes = Enum.GetValues<TableSection>().Where(static section => section < TableSection.Events).SelectMany(section => Copy(source, section))
             .Concat(HistoryEntries.ListChanges(events, HistoryEntries.Summarize(heads), begun: default, new ArrayBufferWriter<byte>()));
-        return new TableFlush(Basis: null, changes, bytes, bytes, Floors: []) { FindParts = RecordParts.FinderFor(featureLevel, whole.Compacted) };
+        return new TableFlush(Basis: null, changes, bytes, bytes, Floors: [])
+        {
+            FindParts = featureLevel >= FeatureLevels.SeparatedValues ? RecordParts.FinderFor(whole.Compacted) : null,
+        };
     }
 
     /// <summary>Returns a flush on top of the source that removes the other half's records and keys. It needs little space, but keeps all events.</summary>

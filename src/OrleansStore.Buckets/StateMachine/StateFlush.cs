@@ -1,7 +1,6 @@
 using System.Buffers;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
-using OrleansStore.Buckets.Tables;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Buckets.StateMachine;
@@ -37,7 +36,7 @@ internal sealed record StateFlush(StateTables Source, BucketView View, Revision 
             .Concat(HistoryEntries.ListChanges(View.History, Begun, IsComplete, buffer));
         return new TableFlush(Basis, changes, ExpectedBytes, View.Totals.LiveBytes, HistoryEntries.FloorsOf(View.History.Compacted))
         {
-            FindParts = RecordParts.FinderFor(View.FeatureLevel, View.History.Compacted),
+            FindParts = View.FeatureLevel >= FeatureLevels.SeparatedValues ? RecordParts.FinderFor(View.History.Compacted) : null,
         };
     }
 }

@@ -1,6 +1,5 @@
 using OrleansStore.Storage.Tables.Format;
 using OrleansStore.Storage.Tables.Reading;
-using OrleansStore.Storage.Tables.Values;
 
 namespace OrleansStore.Storage.Tables;
 

@@ -1,5 +1,4 @@
 using OrleansStore.Diagnostics;
-using OrleansStore.Storage.Tables.Values;
 using OrleansStore.Tables;
 
 namespace OrleansStore.Storage.Tables.Reading;

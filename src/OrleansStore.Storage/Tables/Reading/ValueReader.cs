@@ -1,7 +1,6 @@
 using OrleansStore.Storage.Tables.Format;
-using OrleansStore.Storage.Tables.Reading;
 
-namespace OrleansStore.Storage.Tables.Values;
+namespace OrleansStore.Storage.Tables.Reading;
 
 /// <summary>Reads the separated values of one scan.</summary>
 /// <remarks>

@@ -1,18 +1,15 @@
-using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
-using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Buckets.Tables;
 using OrleansStore.Tables;
 
-namespace OrleansStore.Buckets.Tables;
+namespace OrleansStore.Buckets.History;
 
 /// <summary>Finds the values of records in the entries of a flush, so that a record and its two events share one copy.</summary>
 /// <remarks>The part is everything after the key of a packed record. Its origin is the entry that the record has, or had, among the records.</remarks>
 internal static class RecordParts
 {
-    /// <summary>Returns null at a feature level at which an earlier release may still have to read the tables.</summary>
-    /// <param name="featureLevel">The feature level of the state.</param>
     /// <param name="compacted">The last revision whose events the flush does not have.</param>
-    public static PartFinder? FinderFor(ushort featureLevel, Revision compacted) => featureLevel < FeatureLevels.SeparatedValues ? null : (change, minBytes) =>
+    public static PartFinder FinderFor(Revision compacted) => (change, minBytes) =>
         (TableSection)change.Key.Span[0] switch
         {
             TableSection.Records => FindInRecord(change.Key.Span, change.Value.Span, minBytes, compacted),
