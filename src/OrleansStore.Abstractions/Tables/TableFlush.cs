@@ -12,6 +12,6 @@ namespace OrleansStore.Tables;
 /// </param>
 internal sealed record TableFlush(ITableSet? Basis, IEnumerable<TableChange> Changes, long ExpectedBytes, long LiveBytes, ImmutableArray<byte[]> Floors)
 {
-    /// <summary>Finds the parts of values to store apart. Without it, the table keeps the format that earlier releases can read.</summary>
+    /// <summary>Finds the parts of values to store apart. If it is null, all values stay in their entries.</summary>
     public PartFinder? FindParts { get; init; }
 }

@@ -54,7 +54,7 @@ public readonly record struct ChangeEvent(ChangeKind Kind, PackedRecord Record, 
         return this with { Previous = new PackedRecord(whole) };
     }
 
-    /// <summary>Returns a slot that completes this event from certain tables, for a history whose own tables lack the previous record.</summary>
+    /// <summary>Returns a slot that completes this event from the given tables, for a history whose own tables lack the previous record.</summary>
     internal ChangeEvent ReferTo(ITableSet tables)
     {
         var change = this;

@@ -55,7 +55,7 @@ public static class FeatureLevels
     /// <summary>The level from which no write lowers the version of a document, a failed index lists duplicates, and filters can exclude values.</summary>
     internal const ushort DocumentVersions = BoundedWork;
 
-    /// <summary>The level from which tables store large values apart from their entries. No earlier release reads those tables.</summary>
+    /// <summary>The level from which tables store large values apart from their entries. Below it, an upgrade can be rolled back.</summary>
     internal const ushort SeparatedValues = BoundedWork;
 
     /// <summary>The lowest level of a running store. A bucket is below it while it replays an old log, and until its leader is next awake.</summary>

@@ -52,7 +52,7 @@ internal static class Rehearsal
 
     /// <summary>Lists the keys that a transaction names, each with the size of the largest previous record that may be kept for it.</summary>
     /// <param name="transaction">The transaction.</param>
-    /// <param name="writer">Tells the puts for which the head of that record is enough; null if there are none.</param>
+    /// <param name="writer">Decides which puts need only the head of that record; null if all need the whole record.</param>
     private static IEnumerable<(StoreKey Key, int MaxBytes, bool TakesHead)> ListKeys(Transaction transaction, RecordWriter? writer)
     {
         foreach (var guard in transaction.Guards)

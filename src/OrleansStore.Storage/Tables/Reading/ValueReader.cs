@@ -14,7 +14,7 @@ internal sealed class ValueReader(bool isBackground) : IDisposable
     private const int MinReadAheadBytes = 16 << 10;
     private const int MaxReadAheadBytes = 64 << 10;
 
-    // The sources share this memory. One that comes after it is used up gets no window.
+    // The windows of a scan take at most 4 MiB. Values of further sources are read one by one.
     private const int MaxWindows = (4 << 20) / MaxReadAheadBytes;
 
     private readonly Dictionary<Table, Window> _windows = [];
