@@ -85,6 +85,25 @@ public sealed class SeparatedValueTests
         RestartAndVerify();
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(ValueBytes)]
+    public void DeletedValue_LeavesTheDisk_AfterEnoughWritesToOtherKeys(int length)
+    {
+        byte[] secret = [.. "secret"u8, .. _random.NextBytes(length)];
+        _rig.Save([("rsecret", secret), .. ModelBucket.Numbered(0, 100, _random.NextBytes(ValueBytes))]);
+        _rig.Save([("rsecret", null)]);
+        Assert.True(HasSecret());
+
+        for (var flush = 0; flush < 100; flush++)
+        {
+            Put(Enumerable.Range(100, 30));
+        }
+
+        Assert.False(HasSecret());
+        RestartAndVerify();
+    }
+
     [Fact]
     public void SmallFlushes_DoNotLeaveAFileEach()
     {
@@ -212,8 +231,6 @@ public sealed class SeparatedValueTests
         _rig.Restart();
         _rig.Load();
         _rig.Bucket.Verify();
-
-        bool HasSecret() => _rig.Files.Exists(file => _rig.Disk.Content(file).AsSpan().IndexOf("secret"u8) >= 0);
     }
 
     [Fact]
@@ -230,6 +247,8 @@ public sealed class SeparatedValueTests
         Assert.Equal(2000, ModelBucket.Scan(_rig.Bucket.Set, "rz", isDescending: true).Count());
         Assert.InRange(Statistics.BlockReads - before, 1, 150);
     }
+
+    private bool HasSecret() => _rig.Files.Exists(file => _rig.Disk.Content(file).AsSpan().IndexOf("secret"u8) >= 0);
 
     private void Put(IEnumerable<int> numbers)
     {

@@ -17,6 +17,9 @@ internal sealed class ValueUse
     // A source is also emptied if it has less than this part of the bucket's values, which bounds the number of files.
     private const int MaxSources = 64;
 
+    // A full merge also empties the oldest source if its number lies this far back, so that deleted data does not stay on the disk forever.
+    private const ulong MinAge = 64;
+
     private readonly Dictionary<ulong, Source> _sources = [];
     private readonly Table[] _chain;
     private readonly long _minSourceBytes;
@@ -49,9 +52,12 @@ internal sealed class ValueUse
     {
         var plan = new Plan([], MovedBytes: 0, FreedBytes: 0);
         var sparseShare = space.IsShort ? ShortSparseShare : SparseShare;
+        var oldest = _sources.Keys.Min();
+        var isOldestDue = first == 0 && _chain.Max(static table => table.Name.Number) >= oldest + MinAge;
         foreach (var source in _sources.Values.Where(source => source.FirstUser >= first).OrderBy(static source => source.Share))
         {
-            if ((source.Share < sparseShare || source.UsedBytes < _minSourceBytes) && plan.MovedBytes + source.Length <= space.RoomBytes)
+            var isDue = source.Share < sparseShare || source.UsedBytes < _minSourceBytes || (isOldestDue && source.Table.Name.Number == oldest);
+            if (isDue && plan.MovedBytes + source.Length <= space.RoomBytes)
             {
                 // The entries of a table in the chain are no waste, because the merge writes them again.
                 var bytes = _chain.Contains(source.Table) ? source.Table.Root.Values.HeldBytes : source.Table.Bytes;
