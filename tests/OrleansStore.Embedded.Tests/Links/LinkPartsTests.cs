@@ -210,7 +210,8 @@ public sealed class LinkPartsTests
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, self) =>
         {
-            if (instrument.Meter.Name == LinkMetrics.MeterName)
+            // These links have no certificate. That gauge exists only while another test has one.
+            if (instrument.Meter.Name == LinkMetrics.MeterName && instrument.Name != "orleansstore.links.certificate_left")
             {
                 self.EnableMeasurementEvents(instrument);
             }
