@@ -23,7 +23,21 @@ internal sealed class EndpointDescriptions(IEnumerable<Endpoint> endpoints) : IA
     private static readonly ApiParameter Keyspace =
         ApiParameters.KeyspaceName with { Name = "keyspace", Problems = [ProblemTypes.KeyspaceNotFound, ProblemTypes.KeyspaceDeleting] };
 
-    public ApiDescriptionGroupCollection ApiDescriptionGroups { get; } = new([new ApiDescriptionGroup(null, [.. endpoints.SelectMany(Describe)])], 0);
+    public ApiDescriptionGroupCollection ApiDescriptionGroups { get; } = new([new ApiDescriptionGroup(null, Describe(endpoints))], 0);
+
+    private static List<ApiDescription> Describe(IEnumerable<Endpoint> endpoints)
+    {
+        var operations = endpoints.SelectMany(Describe).ToList();
+
+        // The generator builds a schema again for each use, and there are thousands of problem responses. OperationDescriber refers the others to the first.
+        var responses = operations.SelectMany(static operation => operation.SupportedResponseTypes);
+        foreach (var response in responses.Where(static each => each.Type == typeof(ProblemAnswer) && each.ApiResponseFormats.Count > 0).Skip(1))
+        {
+            response.Type = null;
+        }
+
+        return operations;
+    }
 
     private static IEnumerable<ApiDescription> Describe(Endpoint endpoint)
     {

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Microsoft.OpenApi.Reader;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Http.OpenApi;
 
@@ -42,6 +43,11 @@ internal sealed class OperationDescriber : IOpenApiOperationTransformer
                 _ => status < StatusCodes.Status400BadRequest ? [.. parameters[true]] : [],
             };
             ((OpenApiResponse)response).Headers = headers.Prepend(ApiParameters.RequestIdHeader).ToDictionary(header => header.Name, Share);
+            if (response.Content?.ContainsKey(Texts.ProblemJson) == true)
+            {
+                response.Content[Texts.ProblemJson] = new OpenApiMediaType { Schema = new OpenApiSchemaReference(nameof(ProblemAnswer), context.Document) };
+            }
+
             if (metadata.OfType<ApiResponse>().FirstOrDefault(each => each.Status == status) is { ContentType: { } contentType }
                 && !HttpMethods.IsHead(context.Description.HttpMethod!))
             {
