@@ -37,6 +37,12 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         }
 
         var start = request.Moment == AllKnownDeletions ? FindOldest(range).Revision : FindRevision(request.Moment);
+        if (start is { } known && range.IsOneKey && request is { IncludeTotals: false, Moment.ShowsDeleted: false }
+            && VersionChain.Follow(records, history, range.FirstKey, known) is { } record)
+        {
+            return new PageRead(ReadStatus.Found, known, PageCollector.Collect([record], request, add));
+        }
+
         if (start is not { } moment || RecordsAsOf.After(records, history, moment, range, hashes, request.IsDescending) is not { } past)
         {
             var oldest = FindOldest(range);

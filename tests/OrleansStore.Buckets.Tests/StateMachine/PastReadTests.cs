@@ -38,6 +38,7 @@ public sealed class PastReadTests
                 var atRevision = Describe(state, ReadMoment.At(new Revision(revision)));
                 Assert.True(atRevision == records || (atRevision == "Compacted" && revision < state.CompactedRevision.Value),
                     $"seed {seed}, revision {revision}: {atRevision}, and was {records}");
+                Assert.True(atRevision == "Compacted" || DescribeEachKey(state, new Revision(revision)) == records, $"seed {seed}, revision {revision}");
                 unknown += atRevision == "Compacted" ? 1 : 0;
 
                 // Of several revisions at one time the last one counts.
@@ -186,10 +187,14 @@ public sealed class PastReadTests
         return state;
     }
 
-    private static string Describe(BucketState state, ReadMoment moment)
+    private static string DescribeEachKey(BucketState state, Revision revision) => string.Join(
+        ' ', Enumerable.Range(0, 8).Select(number => Describe(state, ReadMoment.At(revision), $"k{number}")).Where(static text => text.Length > 0));
+
+    private static string Describe(BucketState state, ReadMoment moment, string? key = null)
     {
         var page = new List<PackedRecord>();
-        var read = state.ReadPage(new ScanRequest(NamespaceId.Default, limit: 1000) { Moment = moment }, page);
+        var (start, end) = key is null ? default : (Make.Value(key), Make.Value(key + '\0'));
+        var read = state.ReadPage(new ScanRequest(NamespaceId.Default, default, start, end, limit: 1000) { Moment = moment }, page);
         return read.Status != ReadStatus.Found
             ? read.Status.ToString()
             : string.Join(' ', page.Select(record =>

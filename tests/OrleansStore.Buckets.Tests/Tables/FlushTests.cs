@@ -63,6 +63,23 @@ public sealed class FlushTests
         Assert.InRange(tables.Visited, 500, 1200);
     }
 
+    [Theory, Trait("Category", "Unit")]
+    [InlineData("1")]
+    [InlineData("2")]
+    public void PastOfOneKey_DoesNotPassTheChangesOfOthers(string key)
+    {
+        var state = Fill(500);
+        Put(state, "2");
+        var tables = Complete(state.BeginFlush());
+        var request = new ScanRequest(NamespaceId.Default, default, Make.Value(key), Make.Value(key + '\0')) { Moment = ReadMoment.At(new Revision(10)) };
+        List<PackedRecord> page = [];
+
+        state.ReadPage(request, page);
+
+        Assert.Equal(1UL, (ulong)Assert.Single(page).Version);
+        Assert.InRange(tables.Visited, 0, 10);
+    }
+
     [Fact, Trait("Category", "Unit")]
     public void Watch_GetsStoredChanges_ThatTheHistoryHasDropped()
     {

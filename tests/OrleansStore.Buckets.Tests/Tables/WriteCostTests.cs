@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using static OrleansStore.Buckets.Tests.Tables.StoredLeader;
 
@@ -59,6 +60,18 @@ public sealed class WriteCostTests
         }
 
         Assert.Equal(16 * mebibytes, puts);
+    }
+
+    [Fact]
+    public void PageOfThePast_DoesNotDelayWrites_EvenIfTheTablesAreFast()
+    {
+        _leader.Tables.IsSlow = false;
+        var past = ReadMoment.At(_leader.Replica.State.Revision);
+        _leader.Submit(Write(Put(-1)));
+
+        var reply = Assert.Single(_leader.Submit(new PageRequest(new ScanRequest(NamespaceId.Default) { Moment = past }, MonotonicTime.Never)));
+
+        Assert.Equal((Records, 1), (reply.Page!.Records.Length, _leader.BackgroundReads));
     }
 
     private static StoreKey KeyOf(int number) => Make.Key($"key-{number}");

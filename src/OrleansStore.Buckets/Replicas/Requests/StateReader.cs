@@ -10,7 +10,9 @@ using OrleansStore.Consensus;
 namespace OrleansStore.Buckets.Replicas.Requests;
 
 /// <summary>Reads records, pages and queries from the state of a replica, once the read is known to be consistent.</summary>
-/// <remarks>A read that would wait for the disk finishes in the background, on a copy of the state. Its result is fixed by then.</remarks>
+/// <remarks>
+/// A read that would wait for the disk, or may pass over a stored history, finishes in the background, on a copy of the state. Its result is fixed by then.
+/// </remarks>
 internal sealed class StateReader(
     RaftCore core, AppliedState applied, UncommittedState uncommitted, ReplicaClock clock, BackgroundReads background, Backlog backlog, Responder responder,
     ReplyMemory memory, ReplicaConditions conditions, OverdueRecords overdue, BucketReplicaOptions options)
@@ -26,7 +28,7 @@ internal sealed class StateReader(
         {
             responder.Reply(new BucketReply(token, Page: new ScanPage(ReadStatus.Throttled, [], null, Revision.None, LogIndex.None) { RetryAfter = wait }));
         }
-        else if (!state.Tables.IsSlow || IsCached(state, request))
+        else if (IsQuick(state, request))
         {
             Send(token, request, memory.TryReserve(Read(token, request, state, applied.Index, copies, expired), state), Refusal.Throttled);
         }
@@ -40,11 +42,14 @@ internal sealed class StateReader(
         }
     }
 
+    private static bool IsQuick(BucketState state, BucketRequest request) =>
+        request is PageRequest { Scan.Moment.IsNow: false } ? state.Tables.Current is null : !state.Tables.IsSlow || IsCached(state, request);
+
     private static bool IsCached(BucketState state, BucketRequest request) => request switch
     {
         ReadRequest read => read.Key.Namespace != NamespaceId.Versions && state.Records.IsCached(read.Key),
         QueryRequest query => Rehearsal.IsCached(state.Records, query.Transaction),
-        _ => ((PageRequest)request).Scan is { Moment.IsNow: true } scan && scan.Namespace == NamespaceId.System,
+        _ => ((PageRequest)request).Scan.Namespace == NamespaceId.System,
     };
 
     private BucketReply Read(ulong token, BucketRequest request, BucketState state, LogIndex index, int copies, WallTime? expired) => request switch
