@@ -49,7 +49,7 @@ internal static class MergePolicy
 
         var (first, expectedBytes, freedBytes) = due ?? new Choice(First: 0, entryBytes, FreedBytes: 0);
         var plan = values.Choose(first, space with { RoomBytes = space.RoomBytes - expectedBytes });
-        return due is not null || values.IsWorthMerging(plan, space)
+        return due is not null || values.IsWorthMerging(plan)
             ? new Choice(first, expectedBytes + plan.MovedBytes, freedBytes + plan.FreedBytes) { Emptied = plan.Emptied }
             : null;
     }

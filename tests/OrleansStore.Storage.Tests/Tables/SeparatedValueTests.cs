@@ -70,6 +70,22 @@ public sealed class SeparatedValueTests
         RestartAndVerify();
     }
 
+    [Fact]
+    public void SparseSources_AreEmptiedInSteps()
+    {
+        for (var first = 0; first < 1000; first += 50)
+        {
+            Put(Enumerable.Range(first, 50));
+        }
+
+        _rig.Save(Enumerable.Range(0, 500).Select(static number => (ModelBucket.KeyOf(2 * number), (byte[]?)null)));
+        _rig.Maintain();
+
+        Assert.InRange(Statistics.DiskBytes, 500 * ValueBytes, 700 * ValueBytes);
+        Assert.All(_rig.Files, file => Assert.InRange(_rig.Disk.Content(file).Length, 1, 250 * ValueBytes));
+        RestartAndVerify();
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(10)]
@@ -81,7 +97,7 @@ public sealed class SeparatedValueTests
         _rig.Maintain();
 
         Assert.InRange(Statistics.DiskBytes, 10 * keptOfHundred * ValueBytes, 11 * keptOfHundred * ValueBytes);
-        Assert.Single(_rig.Files);
+        Assert.InRange(_rig.Files.Count, 1, 2);
         RestartAndVerify();
     }
 

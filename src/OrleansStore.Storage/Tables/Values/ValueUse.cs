@@ -11,8 +11,10 @@ internal sealed class ValueUse
     private const double ShortSparseShare = 0.9;
 
     // The sparse sources start a merge of their own when they waste this share of the bucket's files.
-    private const double WasteShare = 0.2;
-    private const double ShortWasteShare = 0.1;
+    private const double WasteShare = 0.1;
+
+    // Scattered overwrites make all sources sparse at once. A merge takes no further one after this share of the values, so that it needs little space.
+    private const double MovedShare = 0.25;
 
     // A source is also emptied if it has less than this part of the bucket's values, which bounds the number of files.
     private const int MaxSources = 64;
@@ -44,19 +46,21 @@ internal sealed class ValueUse
         table.UncompressedBytes - (table.Root.Values.HeldBytes < _minSourceBytes ? 0 : table.Root.Values.HeldUncompressedBytes);
 
     /// <summary>Whether a full merge is worth its cost only for the space of the sources that it empties.</summary>
-    public bool IsWorthMerging(Plan plan, TableSpace space) =>
-        plan.FreedBytes > 0 && plan.FreedBytes >= Table.WithSources(_chain).Sum(static table => table.Bytes) * (space.IsShort ? ShortWasteShare : WasteShare);
+    public bool IsWorthMerging(Plan plan) =>
+        plan.FreedBytes > 0 && plan.FreedBytes >= Table.WithSources(_chain).Sum(static table => table.Bytes) * WasteShare;
 
-    /// <summary>Chooses the sources that a merge of the tables from a position on empties. If space is scarce, it takes the sparsest ones.</summary>
+    /// <summary>Chooses the sources that a merge of the tables from a position on empties. It takes the sparsest ones first.</summary>
     public Plan Choose(int first, TableSpace space)
     {
         var plan = new Plan([], MovedBytes: 0, FreedBytes: 0);
         var sparseShare = space.IsShort ? ShortSparseShare : SparseShare;
+        var enoughBytes = space.IsShort ? space.RoomBytes : _sources.Values.Sum(static source => source.Length) * MovedShare;
         var oldest = _sources.Keys.Min();
         var isOldestDue = first == 0 && _chain.Max(static table => table.Name.Number) >= oldest + MinAge;
         foreach (var source in _sources.Values.Where(source => source.FirstUser >= first).OrderBy(static source => source.Share))
         {
-            var isDue = source.Share < sparseShare || source.UsedBytes < _minSourceBytes || (isOldestDue && source.Table.Name.Number == oldest);
+            var isSparse = source.Share < sparseShare && plan.MovedBytes <= enoughBytes;
+            var isDue = isSparse || source.UsedBytes < _minSourceBytes || (isOldestDue && source.Table.Name.Number == oldest);
             if (isDue && plan.MovedBytes + source.Length <= space.RoomBytes)
             {
                 // The entries of a table in the chain are no waste, because the merge writes them again.
