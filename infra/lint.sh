@@ -12,5 +12,5 @@ lint shellcheck ../.ci/{precompile,run,two-commands} ../tests/OrleansStore.Clien
   fuzz.sh lint.sh release.sh repeat-tests.sh bench/compare.sh debian/{check.sh,postinst,prerm,postrm}
 MYPYPATH=bench lint mypy --cache-dir=/dev/null --disallow-untyped-defs --follow-imports=silent --explicit-package-bases \
   bench/{run,loads,delays,callers,gauges,resources,workloads}.py \
-  bench/scenarios/{backup_faults,compare,documents,etcd,frequent_backups,growth,heap,layers,soak,unreliable_target,values}.py
+  bench/scenarios/{backup_faults,bulk,compare,documents,etcd,frequent_backups,growth,heap,layers,soak,unreliable_target,values,young}.py
 exit "$status"

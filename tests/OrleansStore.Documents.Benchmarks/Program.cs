@@ -1,4 +1,4 @@
-// The client of `infra/bench/run.py documents`. Arguments: CONNECTION ADDRESS GATEWAY_PORT DOCUMENTS ROUNDS SECONDS WARM_UP_SECONDS LOAD...
+// The client of `infra/bench/run.py documents`. Arguments: CONNECTION ADDRESS GATEWAY_PORT DOCUMENTS ROUNDS SECONDS WARM_UP_SECONDS SIDE,SIDE LOAD...
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -17,19 +17,18 @@ using var host = await new HostBuilder()
     .ConfigureServices(static services => services.AddOrleansStoreClient())
     .StartAsync();
 
-(string Name, Workload Work)[] sides =
-[
-    ("postgres", new(await PostgresSide.OpenAsync(database), documents)),
-    await OpenAsync("http", http, bucketsInUse: 1),
-    await OpenAsync("grains", host.Services.GetRequiredService<IStore>(), bucketsInUse: 1),
-    await OpenAsync("http-64", http, bucketsInUse: 64),
-];
+List<(string Name, Workload Work)> sides = [("postgres", new(await PostgresSide.OpenAsync(database), documents))];
+foreach (var name in args[7].Split(','))
+{
+    sides.Add(await OpenAsync(name, name == "grains" ? host.Services.GetRequiredService<IStore>() : http, bucketsInUse: name == "http-64" ? 64 : 1));
+}
+
 foreach (var (_, work) in sides)
 {
     await work.LoadAsync();
 }
 
-foreach (var load in args[7..])
+foreach (var load in args[8..])
 {
     await MeasureAllAsync(load, warmUp);
     List<double[]> rates = [];

@@ -9,11 +9,13 @@ from scenarios.postgres import Databases
 from servers import Store, publish
 
 LOADS = ["get", "unique", "page", "count", "update", "insert", "insert-1", "job"]
+SIDES = ["http", "grains", "http-64"]
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--loads", nargs="+", choices=LOADS, default=LOADS)
+    parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES)
     parser.add_argument("--documents", type=int, default=20_000, help="a multiple of 100, and at least 2,000")
     parser.add_argument("--rounds", type=int, default=7)
     parser.add_argument("--seconds", type=float, default=1.5)
@@ -31,4 +33,5 @@ def main() -> None:
         databases.wait_until_ready()
         store.wait_until_ready()
         settings = [databases.connections[0], store.address, port + 21, options.documents, options.rounds, options.seconds, options.warm_up]
-        sys.exit(subprocess.run([programs / "load/OrleansStore.Documents.Benchmarks", *map(str, settings), *options.loads]).returncode)
+        client = programs / "load/OrleansStore.Documents.Benchmarks"
+        sys.exit(subprocess.run([client, *map(str, settings), ",".join(options.sides), *options.loads]).returncode)
