@@ -1,7 +1,7 @@
 """Measures published builds or settings of the server in turn, and prints the medians of the rounds.
 
   infra/bench/run.py builds /before/OrleansStore.Silo /after/OrleansStore.Silo
-  infra/bench/run.py builds /out/OrleansStore.Silo 'DOTNET_TieredPGO=0 /out/OrleansStore.Silo' '/out/OrleansStore.Silo --buckets 4096'
+  infra/bench/run.py builds /out/OrleansStore.Silo 'DOTNET_TieredPGO=1 /out/OrleansStore.Silo' '/out/OrleansStore.Silo --buckets 4096'
 
 A side is a command line: environment variables, the program, and its flags. Each side is three processes on the Orleans engine. All sides stay up
 during the whole run. Paths must be absolute. wrk sends puts or gets of 256 bytes for random keys to dc1. Any error ends the run.
