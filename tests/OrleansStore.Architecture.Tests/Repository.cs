@@ -6,7 +6,7 @@ internal static class Repository
     private const string Solution = "OrleansStore.sln";
 
     private static readonly string[] SourceFolders = ["src", "tests", "silo", "client", "infra", ".ci", ".github"];
-    private static readonly string[] GeneratedFolders = ["bin", "obj", "TestResults", "BenchmarkDotNet.Artifacts", ".git"];
+    private static readonly string[] GeneratedFolders = ["bin", "obj", "TestResults", "BenchmarkDotNet.Artifacts", "node_modules", ".git"];
     private static readonly string[] ReadExtensions = [".cs", ".csproj", ".sln", ".props", ".targets", ".md"];
 
     /// <summary>The folder that holds the solution, above the one the tests run in.</summary>
