@@ -122,7 +122,13 @@ export function parseAnswer<T>(body: string): T {
 
 function refusal({ statusCode = 0, statusMessage, headers }: http.IncomingMessage, body: string): Error {
   const problem = headers['content-type']?.startsWith('application/problem+json') ? parseAnswer<ProblemAnswer>(body) : undefined;
-  if (problem?.code) return new StoreError(problem.code, problem.detail, { problem });
+
+  // Only the text tells a wrong URL from a missing record, which a get would otherwise report.
+  if (problem?.code === 'not-found' && problem.detail.startsWith('The API has no such path')) {
+    return new StoreError('bad-request', `The server has no such route. Give the endpoint without '/v1', and check the server's release.`, { problem });
+  }
+
+  if (problem?.code) return new StoreError(problem.code, problem.pointer ? `${problem.detail} (${problem.pointer})` : problem.detail, { problem });
   if (malformedStatuses.includes(statusCode)) return new StoreError('bad-request', `The web server refused the request with ${statusCode} ${statusMessage}.`);
 
   // A proxy may have forwarded the request before it sent this response.

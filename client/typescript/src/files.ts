@@ -153,7 +153,9 @@ function readParts(content: FileContent, { partBytes = defaultPartBytes, signal 
     next: async () => (await reader.read()).value,
 
     // Cancelling closes the source. It only fails by repeating an error of the stream, which must not replace the outcome of the write.
-    [Symbol.asyncDispose]: async () => void await Promise.allSettled([reader.cancel()]),
+    [Symbol.asyncDispose]: async () => {
+      await Promise.allSettled([reader.cancel()]);
+    },
   };
 }
 

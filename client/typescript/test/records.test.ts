@@ -87,6 +87,7 @@ test('bad input is refused, and writes nothing', async () => {
   await assert.rejects(store.put('records/bad', 'x', { idempotencyKey: 'a\r\nIf-Match: *' }), { code: 'ERR_INVALID_CHAR' });
   await assert.rejects(store.put('records/bad', new Uint8Array(16 << 20)), { code: 'value-too-large' });
   await assert.rejects(store.put('k'.repeat(100_000), 'x'), { code: 'bad-request' });
+  await assert.rejects(new Store({ endpoints: [`${endpoint}/v1`] }).get('records/bad'), /without '\/v1'/);
   assert.throws(() => new Store({ endpoints: [] }), /at least one URL/);
   assert.throws(() => new Store({ endpoints: ['localhost:5101'] }), /must begin with http/);
   assert.throws(() => new Store({ endpoints: [endpoint], timeout: 5000 as never }), /not a duration/);

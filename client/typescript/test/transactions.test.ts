@@ -120,6 +120,7 @@ test('a transaction refuses the calls that it could not honour', async () => {
     tx.put('txn/own', 'x');
     return tx.get('txn/own');
   }), /already written/);
+  await assert.rejects(store.transact(tx => ['a', 'b'].forEach(value => tx.put('txn/own', value))), { code: 'bad-request', message: /\/then\/1/ });
   await assert.rejects(store.transact(tx => new Store({ endpoints: [endpoint] }).queue('q').in(tx).enqueue(1)), /another Store/);
 
   const leaked = await store.transact(tx => tx);
