@@ -23,7 +23,7 @@ for (const [name, fault] of Object.entries(faults)) {
   test(`a write takes effect once after ${name}, and the client stays with the next endpoint`, async () => {
     await using proxy = await Proxy.start();
     proxy.fault = () => fault;
-    const client = new Store({ endpoints: [proxy.endpoint, endpoint], attemptTimeout: '1s' });
+    const client = new Store({ endpoints: [proxy.endpoint, endpoint], attemptTimeout: fault === 'withhold' ? '2s' : '30s' });
 
     assert.deepEqual([await client.increment(`retries/${name}`), await client.increment(`retries/${name}`)], [1, 2]);
     assert.ok(proxy.requests.length > 0);

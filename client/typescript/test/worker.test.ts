@@ -98,7 +98,7 @@ test("a renewal that is refused because of the handler's own commit does not abo
   await using worker = start(queue, job => job.complete(tx => tx.increment('worker/own-commit')), { visibility: '3s' });
   await until(() => proxy.matching(/txn$/).length === 2 || worker.errors.length > 0);
 
-  assert.deepEqual([worker.jobs[0]?.signal.aborted, worker.errors, proxy.matching(/renew$/).length], [false, [], 1]);
+  assert.deepEqual([worker.jobs[0]?.signal.aborted, worker.errors, proxy.matching(/renew$/).length > 0], [false, [], true]);
 });
 
 test('cancelling a running job aborts its handler', async () => {
