@@ -2,7 +2,7 @@
 
   imported  imports --records into a new keyspace with two silos in each datacenter, while a caller puts records
   doubled   fills one bucket with small records, and then doubles it six times while a caller puts records
-  large     fills one bucket almost to the size at which it doubles, exports it, rebuilds a lost replica, and doubles it while a caller puts records
+  large     fills one bucket almost to the size at which it doubles, rebuilds a lost replica, and doubles it while a caller puts records
   lock      keeps a lock alive beside large puts in the same keyspace, with one bucket in use and with 64
 
 The exit code is 1 if a caller sees an error, a record is missing, or a silo gets no bucket.
@@ -102,10 +102,7 @@ def large(options: argparse.Namespace) -> None:
     write_records("records.ndjson", 1_000_000, value_bytes=1000)
     with started(options, pairs=False) as store:
         store.ostore("keyspace create orders")
-        with timed("the import"):
-            store.ostore("import records.ndjson --keyspace orders", tuple(DATACENTERS))
-        with timed("the export"):
-            servers.run(options.programs / "cli/ostore", "export", "export.ndjson", "--keyspace", "orders", "--endpoints", store.url("dc2"))
+        store.ostore("import records.ndjson --keyspace orders", tuple(DATACENTERS))
         store.kill("dc3")
         shutil.rmtree("store/dc3")
         with timed("the rebuild of dc3, with its start"):
