@@ -31,20 +31,5 @@ public sealed class LargeValueTests
         Assert.All(Enumerable.Range(Puts - Keys, Keys), number => Assert.Equal(ValueOf(number), Read(store, 1, "orders", $"key-{number % Keys}")));
     }
 
-    [Fact]
-    public void NewKeys_MoveToTables_BeforeASnapshotIsDue()
-    {
-        using var store = new VirtualCluster(new() { Datacenters = 1, Buckets = new() { MinSnapshotLogBytes = 1 << 30 } });
-        Put(store, 1, new KeyspaceWish("orders") { Policy = new() { Compression = false } });
-        for (var number = 0; number < Puts / 4; number++)
-        {
-            Write(store, 1, "orders", $"key-{number}", ValueOf(number));
-        }
-
-        var tables = store[1].Buckets.Storage.Tables!;
-        store.RunUntil(() => tables.Statistics.Tables > 0);
-        Assert.InRange(tables.Statistics.WrittenBytes, 8 << 20, 20 << 20);
-    }
-
     private static string ValueOf(int number) => $"{number}".PadRight(ValueBytes);
 }

@@ -260,10 +260,7 @@ internal sealed class SnapshotKeeper(
             ? state.ResidentRecordBytes / SleepingLogDivisor
             : Math.Max(state.ResidentRecordBytes, state.HasTables ? 0 : state.HistoryBytes / HistoryLogDivisor);
         var isWorthwhile = state.Tables.IsFlushDue || (gain >= Math.Max(minGain, allowed) && (isDueEarly || !state.HasTables || gain >= FlushLogBytes));
-
-        // A state that only grows may never gain enough from a snapshot.
-        var movesToTables = _wantsTables || (!state.HasTables && HasManyLargeValues(state));
-        if (!(_isWanted || movesToTables || isWorthwhile) || AwaitsRetry)
+        if (!(_isWanted || _wantsTables || isWorthwhile) || AwaitsRetry)
         {
             return;
         }
@@ -271,7 +268,7 @@ internal sealed class SnapshotKeeper(
         IsTaking = true;
         (_ordered, _savedHistoryBytes) = ((state.RecordBytes, _logBytesSinceSnapshot), state.HistoryBytes);
         _logBytesSinceSnapshot = 0;
-        var flush = state.HasTables || movesToTables ? state.BeginFlush() : null;
+        var flush = state.HasTables || _wantsTables || HasManyLargeValues(state) ? state.BeginFlush() : null;
         _wantsTables = false;
         effects.Snapshot = new SnapshotOrder(flush?.View ?? state.TakeView(), Position)
         {
